@@ -8,7 +8,7 @@ use coordinator_explain::{
     job::{Caveat, CaveatKind, Lint},
     report::{
         BoundReport, CaseReport, NoteKind, NoteReport, PropertyReport, PropertyResult,
-        SearchReport, grouped, ordering,
+        SearchReport, SearchResult, grouped, ordering,
     },
     story::Fix,
 };
@@ -44,9 +44,10 @@ impl Report {
         let lines = |sections: &[Vec<String>]| -> Vec<String> {
             sections.iter().map(|lines| lines.join("\n")).collect()
         };
+        let lints = if self.has_run() { self.lints() } else { Vec::new() };
         let paragraphs = [
             lines(&[self.headline(verdict), self.cause(), self.fix(), self.run()]),
-            vec![details.steps, self.notes().join("\n")],
+            vec![details.steps, lints.join("\n"), self.notes().join("\n")],
             details.remarks,
             lines(&[self.table(), self.bounds(), self.smaller_cases(), self.statistics()]),
             vec![details.links],
@@ -77,6 +78,7 @@ impl Report {
             (None, _) => vec![sentence.into()],
         };
 
+        lines.extend(self.job.check.search.claims.iter().map(|claim| format!("  - {claim}")));
         lines.extend(self.script());
         let others = self.job.caveats.iter().filter(|caveat| Some(*caveat) != deciding);
         lines.extend(others.filter_map(|caveat| match caveat.kind {
@@ -86,14 +88,23 @@ impl Report {
         }));
         let notes = self.job.notes.iter().filter(|note| qualifies_failure(note));
         lines.extend(notes.map(|note| note.sentence.clone()));
-        lines.extend(self.job.lints.iter().map(|lint| self.lint(lint)));
+        if !self.has_run() {
+            lines.extend(self.lints());
+        }
         lines.extend(self.next_steps.iter().cloned());
         lines
     }
 
-    fn lint(&self, Lint { line, column, message }: &Lint) -> String {
+    fn has_run(&self) -> bool {
+        self.job.check.search.result == SearchResult::Found
+    }
+
+    fn lints(&self) -> Vec<String> {
         let file = self.file.as_ref().map_or_default(|file| format!("{file}:"));
-        format!("{file}{line}:{column}: warning: {message}")
+        let lint = |Lint { line, column, message }: &Lint| {
+            format!("{file}{line}:{column}: warning: {message}")
+        };
+        self.job.lints.iter().map(lint).collect()
     }
 
     fn caveats(&self, kind: CaveatKind) -> impl Iterator<Item = &Caveat> {

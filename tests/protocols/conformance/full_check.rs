@@ -169,11 +169,25 @@ fn no_assumption_is_suggested_for_a_duplicate_or_if_crashes_alone_break_the_prot
 fn a_program_that_needs_three_participants_is_checked_with_three() {
     let (verdict, report) = check("correct/three-fixed-steps.lab", 3);
     assert!(verdict.is_pass(), "{}", report.check.search.sentence);
-    assert!(!report.check.search.sentence.contains("2 steps"));
+    assert!(!report.check.search.claims.concat().contains("2 steps"));
 
     let (verdict, report) = check("correct/three-fixed-steps.lab", 2);
     assert_eq!(verdict, CheckVerdict::Fail);
     assert!(note(&report, NoteKind::Assumption).unwrap().contains("`--participants 3`"));
+}
+
+#[test]
+fn a_pass_says_if_only_a_smaller_case_has_met_faults() {
+    let (verdict, report) = finish(&Job::check(draft("paxos-commit", 3).build().unwrap()));
+    let search = report.check.search;
+    let size = "2 participants, ballots per leader: 1";
+    assert_eq!((verdict, search.smaller_size.as_deref()), (CheckVerdict::Pass, Some(size)));
+    assert!(search.sentence.ends_with(&format!("in a smaller case ({size}).")), "{search:?}");
+    assert_eq!(search.claims[0], "Checked with 3 participants: runs without faults.");
+
+    let search = finish(&Job::check(draft("2pc", 1).build().unwrap())).1.check.search;
+    assert_eq!(search.sentence, "No property is violated by the faults tried with 1 participant.");
+    assert_eq!(search.smaller_size, None);
 }
 
 #[test]
@@ -182,8 +196,9 @@ fn an_unfinished_check_says_what_it_has_shown_and_names_a_smaller_size() {
         finish(&Job::check(draft("2pc", 2).build().unwrap()).max_states(20_000));
     let sentence = report.check.search.sentence;
     assert_eq!(verdict, CheckVerdict::Inconclusive, "{sentence}");
-    assert!(sentence.contains("No property is violated by "), "{sentence}");
-    assert!(!sentence.contains("two crashes"), "{sentence}");
+    let claims = report.check.search.claims.join(" ");
+    assert!(claims.starts_with("Checked with 2 participants: "), "{claims}");
+    assert!(!claims.contains("two crashes"), "{claims}");
     assert!(sentence.ends_with("Try the check with 1 participant."), "{sentence}");
 }
 

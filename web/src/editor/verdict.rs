@@ -11,7 +11,7 @@ use crate::{
     run::model::run::Run,
     widgets::{
         controls::icon::{Icon, icon},
-        verdict_table::{PASSED, UNSETTLED, explanation, headline_style},
+        verdict_table::{PASSED, UNSETTLED, claims, explanation, headline_style},
     },
 };
 
@@ -47,6 +47,7 @@ pub(crate) fn Headline(props: &HeadlineProps) -> Html {
     html! {
         <>
             { answer(class, shape, &checked.headline(), show.clone()) }
+            { claims(&checked.report.claims) }
             if let Some(property) = violated {
                 <p class="told">
                     { format!("The current run violates “{}” ({}). {}", property.name, property.id,

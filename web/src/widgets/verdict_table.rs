@@ -109,6 +109,16 @@ pub(crate) fn verdict_table(checked: &Checked, runs: &Counterexamples) -> Html {
     }
 }
 
+/// Renders the list below the headline of a full check. Its style comes with the table.
+pub(crate) fn claims<'a>(claims: impl IntoIterator<Item = &'a String>) -> Html {
+    let items: Vec<_> = claims.into_iter().map(|claim| html! { <li>{ claim }</li> }).collect();
+    html! {
+        if !items.is_empty() {
+            <ul class="verdict-claims">{ items }</ul>
+        }
+    }
+}
+
 /// Returns the explanation of the run that was found, unless the table already shows it.
 pub(crate) fn explanation(checked: &Checked) -> Option<&String> {
     let why = &checked.report.why;

@@ -401,6 +401,7 @@ impl Checked {
             let sentence = format!("Apart from that: {}", search.sentence);
             notes.push(NoteReport { kind: NoteKind::AsWritten, sentence, why: None, link: None });
             search.sentence = caveat;
+            search.claims.clear();
         }
         notes.sort_by_key(|note| match note.kind {
             NoteKind::Caveat => 0,

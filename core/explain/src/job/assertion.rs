@@ -38,6 +38,7 @@ impl Job {
 
         let search = report.check.search;
         let mut paragraphs = Vec::from([search.sentence.clone()]);
+        paragraphs.extend(search.claims.iter().cloned());
         if let Some(witness) = self.witness() {
             let asked = search.asked_properties(&witness.scenario);
             paragraphs.push(witness.why.clone());

@@ -178,6 +178,7 @@ fn add_caveats(report: &mut JobReport, check: &Check, searches: &SkippedWrites) 
     }
     if let Some(first) = report.caveats.first() {
         let own = core::mem::replace(&mut report.check.search.sentence, first.sentence.clone());
+        report.check.search.claims.clear();
         report
             .notes
             .insert(0, NoteReport::plain(NoteKind::AsWritten, format!("As written: {own}")));

@@ -1,5 +1,7 @@
 //! Describes a full check: what the protocol has survived, and which searches show it.
 
+mod pass;
+
 use alloc::{
     collections::BTreeSet,
     format,
@@ -8,7 +10,7 @@ use alloc::{
 };
 
 use coordinator_engine::{
-    analysis::{narrate::capitalized, verdict::Promise},
+    analysis::narrate::capitalized,
     explore::{
         Budget, Goal, Query, QueryResult, Timing,
         full_check::{Failure, FinishedSearch, FullCheck, Source, is_run},
@@ -18,7 +20,7 @@ use coordinator_engine::{
 };
 use coordinator_protocols::{
     protocol::{Assumption, RefusalsLeft, UserProgram},
-    words::{alternatives, list},
+    words::list,
 };
 
 use super::{
@@ -67,7 +69,6 @@ pub(crate) fn why_inconclusive(check: &FullCheck) -> Option<String> {
         size(&query.scenario),
         faults(query)
     )]);
-    sentences.extend(survived(check));
 
     let mut smaller = query.scenario.draft();
     smaller.votes.pop();
@@ -99,13 +100,12 @@ pub(crate) fn notes(check: &FullCheck) -> Vec<NoteReport> {
 fn describe_searches(check: &FullCheck, report: &mut CheckReport) {
     let search = &mut report.search;
     search.sentence = match (search.result, why_inconclusive(check)) {
-        (SearchResult::None, _) => survived(check).unwrap_or_default(),
+        (SearchResult::None, _) => pass::headline(check),
         (_, Some(why)) => format!("Inconclusive. {why}"),
-        (_, None) => {
-            let stopped = "Inconclusive: the check was stopped early.".to_string();
-            [stopped].into_iter().chain(survived(check)).collect::<Vec<_>>().join(" ")
-        }
+        (_, None) => "Inconclusive: the check was stopped early.".into(),
     };
+    search.claims = pass::claims(check);
+    search.smaller_size = pass::smaller_size(check).filter(|_| search.result == SearchResult::None);
     search.covered = format!(
         "{}, full check: {} states explored.",
         protocol(&check.query.scenario),
@@ -132,52 +132,6 @@ fn describe_searches(check: &FullCheck, report: &mut CheckReport) {
 fn passed(check: &FullCheck) -> impl Iterator<Item = &Query> {
     let searches = check.finished.iter().filter(|search| search.result == QueryResult::None);
     searches.map(|search| &search.planned.query)
-}
-
-/// Says in one sentence what the protocol has survived so far, if anything.
-fn survived(check: &FullCheck) -> Option<String> {
-    let mut sizes: Vec<_> = passed(check).map(|it| size_and_retries(&it.scenario)).collect();
-    sizes.sort();
-    sizes.dedup();
-
-    let clauses = sizes.iter().rev().filter_map(|size| {
-        let is_claimed =
-            |it: &&Query| it.goal == Goal::Violated && size_and_retries(&it.scenario) == *size;
-        let queries: Vec<_> = passed(check).filter(is_claimed).collect();
-        let first = queries.first()?;
-        Some(format!("by {} with {}", survived_kinds(&queries), self::size(&first.scenario)))
-    });
-    let clauses: Vec<_> = clauses.collect();
-    if clauses.is_empty() {
-        return None;
-    }
-
-    let promise = check.query.promise();
-    let promised = promise.map(|it| format!(" that {} promises", it.name().to_lowercase()));
-    let promised = promised.unwrap_or_default();
-    let mut parts =
-        Vec::from([format!("No property{promised} is violated {}", clauses.join(", or "))]);
-
-    let proofs = passed(check).filter(|query| query.budget.unbounded);
-    if let Some(proof) = proofs.max_by_key(|query| query.scenario.votes.len()) {
-        parts.push(format!(
-            ", and safety is proved for any number of faults with {}",
-            size(&proof.scenario)
-        ));
-    }
-    if !assumed(check).is_empty() {
-        parts.push(format!(", assuming {}", assumed(check)));
-    }
-    if let Some(promise) = promise {
-        parts.push(format!(", but the level allows {}", promise.allowed_in_words()));
-    }
-    if promise.is_none()
-        && let Some(weak) = Promise::of(&check.query.scenario.setup())
-    {
-        let (level, allowed) = (weak.name().to_lowercase(), weak.allowed_in_words());
-        parts.push(format!(". That holds only for these transactions: {level} allows {allowed}"));
-    }
-    Some(parts.concat() + ".")
 }
 
 fn assumed(check: &FullCheck) -> String {
@@ -255,31 +209,6 @@ fn largest<'a>(queries: impl IntoIterator<Item = &'a Query>) -> Budget {
         }
     }
     largest
-}
-
-/// Lists the kinds of fault in some searches of one size, as alternatives.
-fn survived_kinds(queries: &[&Query]) -> String {
-    let budget = largest(queries.iter().copied());
-    let has_restarts = |crashes| {
-        queries.iter().any(|it| it.budget.crashes == crashes && it.budget.recoveries == crashes)
-    };
-    let crashes = match (budget.crashes, has_restarts(budget.crashes)) {
-        (1, false) => "a crash",
-        (1, true) => "a crash and restart",
-        (_, false) => "two crashes",
-        (_, true) => "two crashes and restarts",
-    };
-
-    let kinds = [
-        (budget.crashes > 0, crashes),
-        (budget.cuts > 0, "a partition"),
-        (budget.losses > 0, "a lost message"),
-        (budget.duplicates > 0, "a duplicate"),
-        (queries.iter().any(|it| it.timing == Timing::Asynchronous), "early timeouts"),
-        (budget.work_failures > 0, "failed work"),
-    ];
-    let kinds: Vec<_> = kinds.iter().filter(|(is_tried, _)| *is_tried).map(|it| it.1).collect();
-    if kinds.is_empty() { "a run without faults".into() } else { alternatives(&kinds) }
 }
 
 /// Describes the faults of one search.

@@ -48,6 +48,11 @@ pub struct SearchReport {
     pub limit: Option<QueryLimit>,
     /// The result as a sentence.
     pub sentence: String,
+    /// The list below the sentence of a full check that has found no violation: what it has checked at each size.
+    pub claims: Vec<String>,
+    /// The size for which a pass of the full check holds, if crashes and network faults were searched only in a case
+    /// that is smaller than the given one.
+    pub smaller_size: Option<String>,
     /// A sentence describing the bounds of the search.
     pub covered: String,
     /// The id of the property that the witness violates, if any.
@@ -124,6 +129,8 @@ impl SearchReport {
             goal: query.goal.clone(),
             limit,
             sentence: sentence(query, result, witness, limit),
+            claims: Vec::new(),
+            smaller_size: None,
             covered: covered(query, result, progress),
             property: witness.and_then(|it| it.property).map(String::from),
             why: witness.map(|it| it.why.clone()),

@@ -22,7 +22,7 @@ use crate::{
     widgets::{
         check_notes::check_notes,
         controls::icon::Icon,
-        verdict_table::{PASSED, UNSETTLED, verdict_table},
+        verdict_table::{PASSED, UNSETTLED, claims, verdict_table},
     },
 };
 
@@ -127,6 +127,7 @@ fn answered(found: &Answer, is_current: bool, offer: Option<Html>, dispatch: &Di
     html! {
         <>
             { answer(class, shape, &found.headline()) }
+            { claims(found.claims()) }
             if !is_current {
                 <p class="scope">{ "The run has changed since this answer. Ask again to check the current one." }</p>
             }

@@ -29,7 +29,7 @@ use crate::{
             term::term,
         },
         smaller_cases::{largest_case, smaller_cases},
-        verdict_table::{Counterexamples, UNSETTLED, headline_style, verdict_table},
+        verdict_table::{Counterexamples, UNSETTLED, claims, headline_style, verdict_table},
     },
 };
 
@@ -171,6 +171,7 @@ fn done(
     html! {
         <>
             { answer(class, shape, &checked.headline()) }
+            { claims(&report.claims) }
             if let Some(defect) = defect {
                 <p class="scope">{ defect }{ " To find the problem, change the faults, timing or goal in the form." }</p>
             }

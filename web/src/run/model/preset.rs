@@ -91,6 +91,11 @@ impl Answer {
         [NoteKind::ClientCopy, NoteKind::Deadlock].into_iter().filter_map(first).collect()
     }
 
+    /// Returns what the full check has checked at each size.
+    pub(crate) fn claims(&self) -> impl Iterator<Item = &String> {
+        self.evidence.iter().flat_map(|checked| &checked.report.claims)
+    }
+
     /// Returns whether the answer is a pass without a warning.
     pub(crate) fn is_plain_pass(&self) -> bool {
         self.verdict == CheckVerdict::Pass && !self.has_warning

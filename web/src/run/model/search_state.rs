@@ -267,6 +267,8 @@ mod tests {
             goal: Goal::Blocked,
             limit: (result == SearchResult::Limit).then_some(QueryLimit::Memory),
             sentence: "A sentence.".into(),
+            claims: vec![],
+            smaller_size: None,
             covered: String::new(),
             property: None,
             why: None,

@@ -67,7 +67,8 @@ pub(super) fn safety(run: &Trace, checked: &Checked, is_healthy: bool) -> Answer
         // The short answer has this word already.
         _ => inconclusive(sentence.trim_start_matches("Inconclusive. ")),
     };
-    Answer { evidence: vec![checked.clone()], ..answer }
+    let smaller_case = checked.report.smaller_size.clone();
+    Answer { smaller_case, evidence: vec![checked.clone()], ..answer }
 }
 
 /// Limits an answer to the case that was checked, if `changes` have made that smaller than the run.
@@ -78,7 +79,7 @@ pub(super) fn in_case(mut answer: Answer, case: &Scenario, changes: &[Change]) -
             differences(changes)
         );
         answer.remarks.insert(0, remark);
-        answer.smaller_case = Some(size(case));
+        answer.smaller_case.get_or_insert_with(|| size(case));
     }
     answer
 }

@@ -15,6 +15,7 @@ use crate::{
         preset::{Answer, Offer, ShortAnswer},
         safety::{Halt, Progress, Row, Session, Update},
     },
+    widgets::verdict_table::claims,
 };
 
 /// Renders a question, with `notes` below its answer. `states` counts those of its current search,
@@ -78,6 +79,7 @@ fn answer(answer: &Answer, watch: &Callback<String>) -> Html {
     html! {
         <>
             <p {class}>{ labels::capitalized(&answer.statement) }</p>
+            { claims(answer.claims()) }
             if let Some(link) = answer.link.clone() {
                 <Outcome {link} watch={watch.clone()} />
             }
