@@ -56,7 +56,7 @@ pub use continuation::simulate_patiently;
 pub use design::{design_scenario, witness_scenario};
 pub use edit::without_idle_interventions;
 pub use edit::{Edited, edited};
-use endless::Samples;
+use endless::{Loops, Samples};
 pub use forced_timeouts::ForcedTimeout;
 pub use forced_timeouts::forced_timeouts;
 pub use inspect::SourceLines;
@@ -157,6 +157,7 @@ struct Simulation<'a> {
     /// The time of the last intervention, or change of a process's state.
     changed_at: Tick,
     samples: Samples,
+    loops: Loops,
     /// The value of `changed_at` when the run was last prolonged, and until when.
     prolonged: Option<(Tick, Tick)>,
     /// The deadline that replaces the patience, while looking beyond the end of the run.
@@ -185,6 +186,7 @@ impl<'a> Simulation<'a> {
             actions: vec![],
             changed_at: Tick(0),
             samples: Samples::default(),
+            loops: Loops::default(),
             prolonged: None,
             fixed_deadline: None,
             left: ProcessSet::EMPTY,
@@ -285,7 +287,7 @@ impl<'a> Simulation<'a> {
                 {
                     break End::Patience;
                 }
-                Some(Entry { at, due, .. }) if due.is_retry() && self.has_come_full_circle(at) => {
+                Some(Entry { at, due, .. }) if self.is_endless(at, due) => {
                     break End::Endless;
                 }
                 Some(_) => self.execute_next(),

@@ -150,7 +150,7 @@ pub enum End {
     Quiet,
     /// Only repeats remain that change nothing: retries for `patience_ticks`, or a design's last steps.
     Patience,
-    /// Retries keep changing states, but lead back to the same ones forever.
+    /// Retries, or the timers and messages of a Lab program, lead back to the same states forever.
     Endless,
     /// The run reached the step limit, a process's log or pending work grew beyond 4,096 entries,
     /// or a recording lacks a reply.

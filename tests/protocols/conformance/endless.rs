@@ -2,6 +2,7 @@
 
 use coordinator_engine::{
     analysis::narrate,
+    program::Program,
     scenario::{Draft, Fault, Latency, MessageRef, Scenario, Trigger},
     simulate::{continued, simulate, simulate_prefix},
     trace::End,
@@ -115,4 +116,30 @@ fn batch_statistics_count_a_saga_that_never_began_as_undecided_and_not_as_waitin
         let fates = statistics(run.draft(), FaultRates::default(), 1).fates;
         assert_eq!(fates.into_keys().collect::<Vec<_>>(), [fate], "{faults}");
     }
+}
+
+#[test]
+fn a_lab_program_that_loops_without_a_retry_ends_where_it_repeats() {
+    let source = include_str!("../full_check/bugs/endless-timer.lab");
+    let run = |source: &str| {
+        let draft = Draft::of_program(&Program::parse(source).expect("it is valid"), 2);
+        let (from, to) = (ProcessId(0), ProcessId(1));
+        let commit = MessageRef::new(from, to, 2);
+        let lost = draft.with(Trigger::Sent(commit), Fault::Drop(commit));
+        simulate_prefix(&lost.build().expect("it is valid"), 1_000)
+    };
+
+    let rearmed = run(source);
+    assert_eq!(rearmed.end, End::Endless);
+    assert_eq!(rearmed.messages.iter().filter(|sent| &*sent.name == "INQUIRY").count(), 1);
+
+    let inquiry = "{ send INQUIRY to first(participants); arm root }";
+    let echo = "{ send INQUIRY to first(participants) }\n  on INQUIRY from p in READY, COMMITTED { send INQUIRY to p }";
+    assert_eq!(run(&source.replace(inquiry, echo)).end, End::Endless);
+
+    // A timer that is armed afresh a few times is no loop.
+    let counts = "{ tries += 1; if tries == 9 { commit() } else { arm root } }";
+    let source =
+        source.replace(inquiry, counts).replace("var silent", "var tries = 0\n  var silent");
+    assert_eq!(run(&source).end, End::Quiet);
 }

@@ -9,6 +9,10 @@
 //! If one recurs, so does everything that followed it. This therefore never shortens a run that
 //! would have ended by itself, whichever retries are sampled.
 //!
+//! A Lab program can also loop without a retry, by arming a timer afresh or by answering every
+//! message. Such loops have samples of their own, which any retry discards, so that they never end
+//! a run before its retries would.
+//!
 //! Endless retries still reach the limit on steps if a log or a queue grows, if more than
 //! `MAX_PENDING` events are pending, if a store has an order of statements, or if the protocol is a
 //! user's code in Rust or another language. With random latency, they are recognised only in a
@@ -42,6 +46,15 @@ const MAX_PENDING: usize = 256;
 /// The number of retries after an intervention that are not sampled if they overlap other events.
 /// Most runs have no more, and so pay nothing.
 const USUAL_RETRIES: u32 = 4;
+/// The number of messages and timeouts in a row, without a retry, before messages are sampled too.
+const USUAL_INPUTS: u32 = 64;
+
+/// The samples of a run that may loop without a retry.
+#[derive(Default)]
+pub(super) struct Loops {
+    samples: Samples,
+    inputs: u32,
+}
 
 /// The samples since the last intervention.
 #[derive(Default)]
@@ -122,9 +135,30 @@ impl ProcessSample {
 }
 
 impl Simulation<'_> {
+    /// Returns whether the run would repeat itself forever from its next event, at the time `next`.
+    pub(super) fn is_endless(&mut self, next: Tick, due: Due) -> bool {
+        if due.is_retry() {
+            self.loops = Loops::default();
+            return self.has_come_full_circle(next);
+        }
+
+        let is_input = matches!(due, Due::Fire(..) | Due::Arrive(_));
+        if !is_input || !matches!(self.setup.kind(), RunKind::Lab(_)) {
+            return false;
+        }
+        self.loops.inputs += 1;
+        if matches!(due, Due::Arrive(_)) && self.loops.inputs <= USUAL_INPUTS {
+            return false;
+        }
+
+        // Only a retry can exhaust the patience.
+        let sample = self.sample(next).map(|it| Sample { waited: None, prolonged: None, ..it });
+        sample.is_some_and(|sample| !self.loops.samples.insert(sample))
+    }
+
     /// Returns whether the run is back at an earlier sample. Its next event must be a retry, at the
     /// time `next`.
-    pub(super) fn has_come_full_circle(&mut self, next: Tick) -> bool {
+    fn has_come_full_circle(&mut self, next: Tick) -> bool {
         self.samples.retries += 1;
         if !self.is_worth_sampling(next) {
             return false;

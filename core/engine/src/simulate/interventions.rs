@@ -7,7 +7,10 @@ use coordinator_protocols::{
     protocol::{Effect, Erased, ProcessId},
 };
 
-use super::{Simulation, endless::Samples};
+use super::{
+    Simulation,
+    endless::{Loops, Samples},
+};
 use crate::{
     event::{Event, MessageId},
     fault::ActionError,
@@ -202,6 +205,7 @@ impl Simulation<'_> {
         }
         self.changed_at = self.scheduler.now;
         self.samples = Samples::default();
+        self.loops = Loops::default();
         intervention.fault
     }
 
