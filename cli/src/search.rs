@@ -118,10 +118,7 @@ pub(crate) fn check(
         )));
     }
 
-    let is_too_large = matches!(
-        report.job.check.search.limit,
-        Some(QueryLimit::States | QueryLimit::Memory | QueryLimit::Tables)
-    );
+    let is_too_large = report.job.check.search.limit.is_some_and(QueryLimit::is_about_size);
     if is_too_large && !args.json && !args.settings.is_full_check() {
         answer.note = hint::after_limit(&query, args.settings.method(), &report.job.check);
     }

@@ -98,7 +98,7 @@ suite('a preset question', (test) => {
     await limitFullCheck(page);
     await open('#/check/3pc');
     await ask(page, SAFE);
-    await headline(page, /^Inconclusive\. .* Try the check with/).waitFor();
+    await headline(page, /^Inconclusive\. .* did not finish/).waitFor();
     await button(page, 'Check a smaller case').click();
     await headline(page, 'No. A partition can split 3PC.').waitFor();
     await result(page)

@@ -37,8 +37,9 @@ use coordinator_checker::Progress;
 use coordinator_engine::{
     analysis::{narrate::capitalized, script_warning::ScriptWarning},
     explore::{
-        AllowedAnomalies, Check, EarlyTimeouts, Exploration, FinishedSearch, NeverCommitting,
-        PlannedSearch, Query, QueryError, QueryResult, Scope, Witness, full_check::FullCheck,
+        AllowedAnomalies, Check, EarlyTimeouts, Exploration, FinishedSearch, FinishingSize,
+        NeverCommitting, PlannedSearch, Query, QueryError, QueryResult, Scope, Witness,
+        full_check::FullCheck,
     },
     program::{Program, Reached},
     scenario::Scenario,
@@ -68,6 +69,7 @@ const SLICE: u32 = 100_000;
 /// commits.
 pub struct Job {
     full: Option<Box<FullCheck>>,
+    finishing: FinishingSize,
     /// The single search, or the result of the full check so far.
     check: Check,
     progress: Progress,
@@ -133,6 +135,7 @@ impl From<Check> for Job {
         let anomalies = AllowedAnomalies::default();
         Self {
             full: None,
+            finishing: FinishingSize::default(),
             progress: check.progress,
             check,
             has_notes: true,
@@ -174,6 +177,8 @@ impl Job {
         if let Some(full) = self.full.as_mut().filter(|full| !full.is_finished()) {
             full.advance(states);
             self.follow_full_check();
+        } else if !self.finishing.is_finished() {
+            self.finishing.advance(states);
         } else if !self.script.is_finished() {
             // The final statistics are those of the main search.
             let progress = self.script.advance(states).unwrap_or(self.progress);
@@ -222,6 +227,7 @@ impl Job {
         if full.is_finished() {
             // The searches that follow repeat a pass without its faults.
             self.check = full.as_check(&full.query);
+            self.finishing = FinishingSize::after(full);
             self.follow_up();
         }
     }
@@ -242,6 +248,7 @@ impl Job {
     /// Returns whether the results are final.
     pub fn is_finished(&self) -> bool {
         self.full.as_ref().is_none_or(|full| full.is_finished())
+            && self.finishing.is_finished()
             && self.script.is_finished()
             && self.anomalies.is_finished()
             && self.never_committing.is_finished()
@@ -260,10 +267,10 @@ impl Job {
     /// [`Stopped`](crate::report::SearchResult::Stopped).
     pub fn report(&self) -> JobReport {
         let mut report = JobReport {
-            check: self
-                .full
-                .as_ref()
-                .map_or_else(|| CheckReport::stopped(&self.check), |it| full_check::report(it)),
+            check: self.full.as_ref().map_or_else(
+                || CheckReport::stopped(&self.check),
+                |it| full_check::report(it, &self.finishing),
+            ),
             scope: if self.full.is_some() { Scope::Full } else { Scope::Single },
             notes: self
                 .full
@@ -287,7 +294,7 @@ impl Job {
     pub fn why_inconclusive(&self) -> Option<String> {
         let QueryResult::Limit(limit) = &self.check.result else { return None };
         match &self.full {
-            Some(full) => full_check::why_inconclusive(full),
+            Some(full) => full_check::why_inconclusive(full, &self.finishing),
             None => Some(capitalized(&limit.explained(self.query())) + "."),
         }
     }

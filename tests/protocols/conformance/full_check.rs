@@ -199,7 +199,18 @@ fn an_unfinished_check_says_what_it_has_shown_and_names_a_smaller_size() {
     let claims = report.check.search.claims.join(" ");
     assert!(claims.starts_with("Checked with 2 participants: "), "{claims}");
     assert!(!claims.contains("two crashes"), "{claims}");
-    assert!(sentence.ends_with("Try the check with 1 participant."), "{sentence}");
+    assert!(sentence.ends_with("Try the check with 1 participant, which finishes."), "{sentence}");
+}
+
+#[test]
+fn an_unfinished_check_names_no_size_that_would_not_finish() {
+    let check =
+        |size, states| finish(&Job::check(draft("2pc", size).build().unwrap()).max_states(states));
+    assert_eq!(check(1, 20_000).0, CheckVerdict::Pass, "the size that the test above names");
+    assert_eq!(check(1, 50).0, CheckVerdict::Inconclusive);
+
+    let sentence = check(6, 50).1.check.search.sentence;
+    assert!(sentence.contains("Raise the limit") && !sentence.contains("Try"), "{sentence}");
 }
 
 #[test]

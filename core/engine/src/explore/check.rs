@@ -204,10 +204,7 @@ impl Check {
     }
 
     const fn is_too_large(&self) -> bool {
-        matches!(
-            self.result,
-            QueryResult::Limit(QueryLimit::States | QueryLimit::Memory | QueryLimit::Tables)
-        )
+        matches!(self.result, QueryResult::Limit(limit) if limit.is_about_size())
     }
 
     /// Returns the smaller cases that have been answered, the smallest first.

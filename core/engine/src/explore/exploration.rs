@@ -90,6 +90,11 @@ pub enum QueryLimit {
 }
 
 impl QueryLimit {
+    /// Returns whether the search was too large, so that a smaller case may finish.
+    pub const fn is_about_size(self) -> bool {
+        matches!(self, Self::States | Self::Memory | Self::Tables)
+    }
+
     /// Returns the reason why the search of `query` was inconclusive. It is more specific than the [`Display`](fmt::Display) form.
     pub fn explained(self, query: &Query) -> String {
         self.specific_reason(query).unwrap_or_else(|| self.to_string())

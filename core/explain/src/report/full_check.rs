@@ -12,7 +12,7 @@ use alloc::{
 use coordinator_engine::{
     analysis::narrate::capitalized,
     explore::{
-        Budget, Goal, Query, QueryResult, Timing,
+        Budget, FinishingSize, Goal, Query, QueryResult, Timing,
         full_check::{Failure, FinishedSearch, FullCheck, Source, is_run},
     },
     fault::BUDGET_KINDS,
@@ -35,7 +35,7 @@ const ABOUT_PROTOCOL: [&str; 7] =
     ["Protocol", "Mistake", "Isolation", "Transactions", "Size", "Services", "Task errors"];
 
 /// Reports what the check has established so far.
-pub(crate) fn report(check: &FullCheck) -> CheckReport {
+pub(crate) fn report(check: &FullCheck, finishing: &FinishingSize) -> CheckReport {
     // Whether a property was tested at all depends on the faults of all searches together.
     let faults = largest(passed(check).filter(|query| query.goal == Goal::Violated));
     let budget = Budget { all_votes: check.query.budget.all_votes, ..faults };
@@ -47,7 +47,7 @@ pub(crate) fn report(check: &FullCheck) -> CheckReport {
     match &check.failure {
         Some(failure) => describe_failure(failure, &mut report),
         None if report.search.result == SearchResult::Found => {}
-        None => describe_searches(check, &mut report),
+        None => describe_searches(check, finishing, &mut report),
     }
 
     let assumed = Some(assumed(check)).filter(|words| !words.is_empty());
@@ -56,7 +56,7 @@ pub(crate) fn report(check: &FullCheck) -> CheckReport {
 }
 
 /// Describes the required search that has reached a limit, in whole sentences.
-pub(crate) fn why_inconclusive(check: &FullCheck) -> Option<String> {
+pub(crate) fn why_inconclusive(check: &FullCheck, finishing: &FinishingSize) -> Option<String> {
     let FinishedSearch { planned, result: QueryResult::Limit(limit), .. } = check.unfinished()?
     else {
         return None;
@@ -64,17 +64,15 @@ pub(crate) fn why_inconclusive(check: &FullCheck) -> Option<String> {
 
     let query = &planned.query;
     let reason = limit.specific_reason(query).unwrap_or_else(|| limit.reason());
-    let mut sentences = Vec::from([format!(
-        "The search with {} and {} did not finish: {reason}.",
-        size(&query.scenario),
-        faults(query)
-    )]);
-
-    let mut smaller = query.scenario.draft();
-    smaller.votes.pop();
-    let smaller = smaller.build().ok().filter(|_| !check.needs_given_size());
-    sentences.extend(smaller.map(|it| format!("Try the check with {}.", size(&it))));
-    Some(sentences.join(" "))
+    let advice = match &finishing.found {
+        Some(case) => format!(" Try the check with {}, which finishes.", size(case)),
+        None if finishing.is_finished() && limit.is_about_size() => {
+            " Raise the limit, or check a simpler protocol or script.".into()
+        }
+        None => String::new(),
+    };
+    let (size, faults) = (size(&query.scenario), faults(query));
+    Some(format!("The search with {size} and {faults} did not finish: {reason}.{advice}"))
 }
 
 /// Returns the notes on a failure that a replay or a search has found.
@@ -97,9 +95,9 @@ pub(crate) fn notes(check: &FullCheck) -> Vec<NoteReport> {
     healthy.into_iter().chain(advice).collect()
 }
 
-fn describe_searches(check: &FullCheck, report: &mut CheckReport) {
+fn describe_searches(check: &FullCheck, finishing: &FinishingSize, report: &mut CheckReport) {
     let search = &mut report.search;
-    search.sentence = match (search.result, why_inconclusive(check)) {
+    search.sentence = match (search.result, why_inconclusive(check, finishing)) {
         (SearchResult::None, _) => pass::headline(check),
         (_, Some(why)) => format!("Inconclusive. {why}"),
         (_, None) => "Inconclusive: the check was stopped early.".into(),
