@@ -66,7 +66,7 @@ pub use full_check::{FinishedSearch, PlannedSearch};
 pub use goal::{Condition, Goal, Target};
 pub use level_matrix::LevelCell;
 pub use monotonic::Claim;
-pub use never_committing::NeverCommitting;
+pub use never_committing::{NeverCommitting, Transactions};
 pub use one_shard::OneShardSearch;
 pub use queries::Queries;
 pub use query::{Grain, Query, QueryError, Timing};

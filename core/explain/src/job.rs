@@ -235,7 +235,9 @@ impl Job {
     /// Starts the searches that follow a finished check of a store.
     fn follow_up(&mut self) {
         self.anomalies = AllowedAnomalies::after(&self.check);
-        self.never_committing = NeverCommitting::after(&self.check);
+        let given = || [&self.check.query.scenario].into();
+        let cases = self.full.as_deref().map_or_else(given, FullCheck::scripted_cases);
+        self.never_committing = NeverCommitting::after(&self.check, &cases);
         self.script = ScriptSearches::after(&self.check);
     }
 

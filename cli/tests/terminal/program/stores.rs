@@ -1,4 +1,4 @@
-//! The full check of Python programs: a store, with its extra scripts and its read-back, and commit protocols.
+//! The full check of programs: a store, with its extra scripts and its read-back, and commit protocols.
 
 use std::fs;
 
@@ -87,4 +87,80 @@ fn the_model_store_passes_the_full_check_on_a_reliable_network() {
     let source = super::edited(answer, &[(r#"judge="store","#, declared)]);
     let out = Project::new("model-store", Language::Python, &source).run("check").exits(0).out;
     assert!(out.contains("script “T1: w(x) w(y); T2: w(y) w(x)”; 1 crash"), "{out}");
+}
+
+const NO_WAIT: &str = include_str!("../sources/no_wait_store.py.txt");
+const OPTIMISTIC: &str = include_str!("../sources/optimistic_store.mjs.txt");
+const RIVALS: &str = r#"self.exclusive if kind == "READ" else"#;
+const SHARD_OF: &str = r#"self.shards["xyz".index(key) % len(self.shards)]"#;
+const IGNORES_READERS: (&str, &str) =
+    (RIVALS, r#"self.exclusive if kind == "READ" or (txn, key) in self.shared else"#);
+const PYTHON_WITHOUT_CRASHES: (&str, &str) =
+    (r#"["reliable network"]"#, r#"["reliable network", "no crashes"]"#);
+const JAVASCRIPT_WITHOUT_CRASHES: (&str, &str) =
+    ("['reliable network']", "['reliable network', 'no crashes']");
+
+fn no_wait(name: &str, edits: &[(&str, &str)]) -> Project {
+    Project::new(name, Language::Python, &super::edited(NO_WAIT, edits))
+}
+
+fn optimistic(name: &str, edits: &[(&str, &str)]) -> Project {
+    Project::new(name, Language::JavaScript, &super::edited(OPTIMISTIC, edits))
+}
+
+#[test]
+fn a_store_that_loses_an_update_fails() {
+    no_wait("ignores-readers", &[IGNORES_READERS]).run("check --json").finds("SER");
+
+    let skips_written = ("every(isCurrent)", "every((key) => key in writes || isCurrent(key))");
+    optimistic("skips-written", &[skips_written, JAVASCRIPT_WITHOUT_CRASHES])
+        .run("check --json")
+        .finds("SER");
+}
+
+#[test]
+fn a_store_fails_by_a_bug_that_only_a_script_of_the_grader_shows() {
+    let first_read = "(self.shared if kind";
+    let second_read_unlocks = format!(
+        "if kind == 'READ' and (txn, key) in self.shared - self.exclusive:
+            self.shared.discard((txn, key))
+            return True
+        {first_read}"
+    );
+    no_wait("second-read", &[(first_read, &second_read_unlocks)]).run("check --json").finds("SER");
+}
+
+#[test]
+fn a_store_fails_if_a_transaction_of_any_script_cannot_commit() {
+    let conflicts_with_itself = ("holder != txn and locked == key", "locked == key");
+    let store = no_wait("own-locks", &[conflicts_with_itself, PYTHON_WITHOUT_CRASHES]);
+    let report = store.run("check --json").exits(1).json();
+
+    let caveat = &report["caveats"][0];
+    assert_eq!(caveat["kind"], "never-commits");
+    let expected = "T1 and T2 commit in no run without faults of the script “T1: r(x) w(x) r(x);";
+    assert!(caveat["sentence"].as_str().unwrap().starts_with(expected), "{caveat}");
+    say(&["run", caveat["link"].as_str().unwrap()]).exits(0);
+}
+
+#[test]
+fn a_store_that_cannot_run_on_one_shard_meets_the_scripts_at_its_own_size() {
+    let two_shards = (SHARD_OF, r#"self.shards[1 if key == "x" else 0]"#);
+    let store = no_wait("two-shards-bug", &[two_shards, IGNORES_READERS]);
+    store.run("check --json").finds("SER");
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
+fn a_correct_store_for_exactly_three_shards_passes() {
+    let three_shards = (SHARD_OF, r#"self.shards["yzx".index(key)]"#);
+    let store = no_wait("three-shards", &[three_shards, PYTHON_WITHOUT_CRASHES]);
+    store.run("check --participants 3").exits(0);
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
+fn correct_stores_pass_the_full_check() {
+    no_wait("no-wait", &[]).run("check").exits(0);
+    optimistic("optimistic", &[]).run("check").exits(0);
 }

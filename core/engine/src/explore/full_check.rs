@@ -32,6 +32,7 @@ pub use failure::Failure;
 pub use failure::Source;
 pub use failure::is_run;
 pub use failure::judged_mistakes;
+pub use plan::SHARD_SCRIPTS;
 use plan::{BRIEF, Effort, Row, Size};
 use search::RunningSearch;
 pub use search::{FinishedSearch, PlannedSearch};
@@ -129,6 +130,17 @@ impl FullCheck {
         !self.has_small_case && self.query.scenario.votes.len() > FEWEST
     }
 
+    /// Returns the case in which each script of a store was first searched.
+    pub fn scripted_cases(&self) -> Vec<&Scenario> {
+        let mut cases = Vec::<&Scenario>::new();
+        for case in self.finished.iter().map(|search| &search.planned.query.scenario) {
+            if cases.iter().all(|known| known.script != case.script) {
+                cases.push(case);
+            }
+        }
+        cases
+    }
+
     /// Returns the assumption that would exclude the failure, once nothing has refuted it.
     pub fn suggestion(&self) -> Option<Assumption> {
         self.suggestion.filter(|_| self.is_finished())
@@ -201,6 +213,11 @@ impl FullCheck {
     fn found(&mut self, row: Row, failure: Failure) {
         let is_smaller = failure.query.scenario.votes.len() < self.query.scenario.votes.len();
         let may_lack_a_process = row == plan::SMALL_CASE || failure.run.property == Some(RUNS.id);
+        if is_smaller && may_lack_a_process && row.size == Size::One {
+            // A store may name its second shard.
+            let given = self.searches([Row { size: Size::Given, ..row }]);
+            return given.into_iter().for_each(|search| self.waiting.push_front(search));
+        }
         if is_smaller && may_lack_a_process {
             return self.give_up_small_case(row);
         }
@@ -278,10 +295,10 @@ impl FullCheck {
         let is_users_saga =
             scenario.capabilities().has_source() && scenario.info().family == ProtocolFamily::Saga;
 
-        let rows = plan::rows(scenario).iter();
+        let rows = plan::rows(scenario).into_iter();
         let rows = rows.filter(|row| row.script.is_none() || !scenario.has_own_script());
         let rows = rows.filter_map(|row| {
-            let row = self.assumptions.iter().try_fold(*row, |row, it| row.assuming(*it))?;
+            let row = self.assumptions.iter().try_fold(row, |row, it| row.assuming(*it))?;
             let row = if row.is_proof() && !can_prove { row.without_proof() } else { row };
             Some(if is_users_saga { row.with_work_failure() } else { row })
         });
@@ -294,7 +311,8 @@ impl FullCheck {
     fn searches(&self, rows: impl IntoIterator<Item = Row>) -> VecDeque<PlannedSearch> {
         let mut searches = VecDeque::<PlannedSearch>::new();
         for row in rows {
-            let is_own = row.size == Size::Small && !self.has_small_case;
+            let is_own = (row.size == Size::Small && !self.has_small_case)
+                || (row.size == Size::One && self.needs_given_size());
             for case in cases::of_size(&self.query, if is_own { Size::Given } else { row.size }) {
                 let search = self.search(row, case);
                 // Without a small case, two rows can be the same search.

@@ -5,7 +5,7 @@ use alloc::{format, string::String, vec::Vec};
 use coordinator_checker::CheckVerdict;
 use coordinator_engine::{
     analysis::verdict::BlindSpots,
-    explore::{NeverCommitting, QueryResult, full_check::judged_mistakes},
+    explore::{NeverCommitting, QueryResult, Transactions, full_check::judged_mistakes},
 };
 use coordinator_protocols::protocol::Role;
 use serde::{Deserialize, Serialize};
@@ -96,20 +96,21 @@ impl Job {
     }
 
     fn commit_caveat(&self) -> Option<Caveat> {
-        let NeverCommitting { found, ref run, undecided: open, .. } = self.never_committing;
-        let setup = self.query().scenario.setup();
-        let Some(run) = run else {
+        let NeverCommitting { found, undecided: open, .. } = &self.never_committing;
+        let Transactions { run, clients } = found.as_ref().or(open.as_ref())?;
+        let (names, script) = (run.scenario.setup().names(*clients), run.scenario.script_text()?);
+        if found.is_none() {
             let sentence = format!(
-                "The search for a run in which {} can commit did not finish. Raise the limit on states, or shorten the script.",
-                setup.names(open)
+                "In the script “{script}”, the search for a run in which {names} can commit did not finish. \
+                 Raise the limit on states, or check a shorter script."
             );
-            return (!open.is_empty()).then(|| undecided(CaveatKind::NeverCommits, sentence));
-        };
+            return Some(undecided(CaveatKind::NeverCommits, sentence));
+        }
 
         let sentence = format!(
-            "{} {} in no run without faults. Look for a transaction that conflicts with its own locks.",
-            setup.names(found),
-            agree(found, "commits", "commit"),
+            "{names} {} in no run without faults of the script “{script}”. \
+             Look for a transaction that conflicts with its own locks.",
+            agree(*clients, "commits", "commit"),
         );
         let link = run.link().shareable();
         Some(Caveat { undecided: false, link, ..undecided(CaveatKind::NeverCommits, sentence) })

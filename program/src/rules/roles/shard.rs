@@ -8,20 +8,6 @@ use serde_json::json;
 use super::{Input, NOTHING_ELSE, Name, Process, Reaction, Role, decision, message};
 use crate::rules::body::kind_of;
 
-/// The scripts whose requests a shard gets in every order. They cover a waiter between two readers,
-/// several waiters, two prepared writers, each pair of accesses to one key by one transaction or by
-/// two, and every key in one record.
-pub(in crate::rules) const SCRIPTS: [&str; 8] = [
-    "T1: r(x); T2: w(y) w(x); T3: r(x) w(y)",
-    "T1: w(x); T2: r(x); T3: w(x) r(x)",
-    "T1: r(x); T2: r(x) w(x); T3: r(x) w(x)",
-    "T1: r(y) r(x); T2: w(x) w(y)",
-    "T1: w(x) w(x) r(x) w(x); T2: r(x) r(x)",
-    "T1: r(x) r(x) w(x) r(x); T2: r(x) w(x) w(x)",
-    "T1: r(z) r(x); T2: r(x) w(x) w(y) w(z)",
-    "T1: w(x); T2: w(y); T3: w(x) w(y)",
-];
-
 const CLIENTS: [Name; 3] = ["T1", "T2", "T3"];
 const KEYS: [&str; 3] = ["x", "y", "z"];
 

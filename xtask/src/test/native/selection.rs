@@ -26,6 +26,7 @@ pub(super) const REGRESSION: &List = &[
             "kits::collections::",
             "kits::full_check::",
             "finds_the_bugs_of_commit_protocols",
+            "correct_stores_pass_the_full_check",
             "kits::released::",
             "kits::replies::",
             "program::rust::gate::",

@@ -3,12 +3,17 @@
 //! All faults at once would make too many states, so each row combines a few, mostly in a small
 //! case. The order is that of the simplest cause: the first row that finds a violation reports it.
 
+mod stores;
+
+use alloc::vec::Vec;
+
 use coordinator_protocols::protocol::{Assumption, ProtocolFamily};
 
 use crate::{
     explore::{Budget, Goal, Timing},
     scenario::Scenario,
 };
+pub use stores::SHARD_SCRIPTS;
 
 /// One search of the plan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -114,30 +119,6 @@ const BUILT_IN_STORE: [Row; 4] = [
     row(Size::Given, CRASH).best_effort(100_000),
 ];
 
-/// The default script never has two writers of one key.
-const SAME_KEYS: &str = "T1: w(x) w(y); T2: w(y) w(x)";
-/// Nor does it write two keys of one shard.
-const ALL_KEYS: &str = "T1: w(x) w(y) w(z); T2: r(x) r(y) r(z)";
-
-/// A store has no proof, and every state costs a program a reply, so a required row has one fault.
-const USERS_STORE: [Row; 15] = [
-    VOTES,
-    row(Size::Small, NONE).with_script(SAME_KEYS),
-    row(Size::Small, NONE).with_script(ALL_KEYS),
-    row(Size::Small, Budget { work_failures: 3, ..NONE }),
-    row(Size::Small, Budget { work_failures: 1, ..CRASH }).with_refusal(),
-    costly(CRASH).with_script(SAME_KEYS),
-    costly(CRASH).with_script(ALL_KEYS),
-    row(Size::Small, Budget { total_failure: true, ..TWO_CRASHES }).best_effort(60_000),
-    costly(Budget { losses: 1, ..NONE }),
-    costly(Budget { duplicates: 1, ..NONE }),
-    costly(NONE).with_early_timeouts(),
-    row(Size::Small, Budget { cuts: 1, heals: 1, ..NONE }).best_effort(100_000),
-    REPEATS.best_effort(60_000),
-    row(Size::Small, Budget { losses: 1, ..CRASH }).best_effort(60_000),
-    row(Size::Given, Budget { work_failures: 1, ..CRASH }).with_refusal().best_effort(100_000),
-];
-
 /// The search in which every process restarts.
 const TOTAL_FAILURE: Row =
     row(Size::Small, Budget { crashes: 3, recoveries: 3, total_failure: true, ..NONE })
@@ -167,15 +148,15 @@ pub(super) const DUPLICATES: [Row; 2] = [
 ];
 
 /// Returns the rows for a scenario's protocol, in order.
-pub(super) fn rows(scenario: &Scenario) -> &'static [Row] {
+pub(super) fn rows(scenario: &Scenario) -> Vec<Row> {
     let info = scenario.info();
     match (info.id, info.family) {
-        (_, ProtocolFamily::Transactions) if scenario.program.is_some() => &USERS_STORE,
-        _ if !scenario.is_built_in() => &USUAL,
-        (_, ProtocolFamily::Transactions) => &BUILT_IN_STORE,
-        ("paxos-commit", _) => &PAXOS_COMMIT,
-        ("3pc-quorum", _) => &QUORUM_COMMIT,
-        _ => &USUAL,
+        (_, ProtocolFamily::Transactions) if scenario.program.is_some() => stores::rows(),
+        _ if !scenario.is_built_in() => USUAL.into(),
+        (_, ProtocolFamily::Transactions) => BUILT_IN_STORE.into(),
+        ("paxos-commit", _) => PAXOS_COMMIT.into(),
+        ("3pc-quorum", _) => QUORUM_COMMIT.into(),
+        _ => USUAL.into(),
     }
 }
 
