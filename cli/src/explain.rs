@@ -70,9 +70,8 @@ pub(crate) fn summary(explanation: &Explanation, cursor: Option<u32>) -> Option<
 
 fn play(args: &args::Run) -> Result<Played, Problem> {
     let input = input::run_or_protocol(&args.scenario)?;
-    let mut scenario = args
-        .participants
-        .for_argument(&args.scenario, &args.script.apply(&input.link.scenario)?)?;
+    let scripted = args.script.apply(&args.scenario, &input.link.scenario)?;
+    let mut scenario = args.participants.for_argument(&args.scenario, &scripted)?;
     if !args.faults.with.is_empty() {
         scenario = input::faults::apply(&scenario, &args.faults.with)?;
     }

@@ -132,6 +132,11 @@ fn is_protocol(text: &str) -> bool {
     ProtocolId::variant(text).is_some() && entry(text).is_none() && !Path::new(text).is_file()
 }
 
+/// Returns whether an argument is the name of a protocol, even if a library run shares it.
+pub(crate) fn names_protocol(text: &str) -> bool {
+    ProtocolId::variant(text.strip_prefix(BUILT_IN).unwrap_or(text)).is_some() && !is_path(text)
+}
+
 /// Returns whether [`run_or_protocol`] takes an argument for standard input, a file or a folder.
 pub(crate) fn is_path(text: &str) -> bool {
     !is_protocol(text) && is_on_disk(text)

@@ -30,8 +30,8 @@ use crate::{
 /// Runs the `run` command.
 pub(crate) fn run(args: &args::Run, base: &BaseUrl) -> Result<Answer, Problem> {
     let mut link = input::run_or_protocol(&args.scenario)?.link;
-    let mut scenario =
-        args.participants.for_argument(&args.scenario, &args.script.apply(&link.scenario)?)?;
+    let scripted = args.script.apply(&args.scenario, &link.scenario)?;
+    let mut scenario = args.participants.for_argument(&args.scenario, &scripted)?;
     if !args.faults.with.is_empty() {
         scenario = input::faults::apply(&scenario, &args.faults.with)?;
     }

@@ -82,7 +82,7 @@ pub(crate) fn check(
     let Input { link, origin, dropped_mistake } = input::run_or_protocol(argument)?;
     input::refuse_settings(argument)?;
     link.scenario.capabilities().can_have_goal().map_err(Problem::new)?;
-    let query = args.settings.query(&args.script.apply(&link.scenario)?, origin)?;
+    let query = args.settings.query(&args.script.apply(argument, &link.scenario)?, origin)?;
     let query = with::apply(query, &args.with, &args.settings.schedules.participants)?;
     let query = Query { judges_script: args.script.is_given(), ..query };
     let mut report = match args.engine {

@@ -32,7 +32,7 @@ use verdict::VerdictFields;
 const SLICE: u32 = 100_000;
 
 /// Simulates a run and reports its final state. If `scenario` is a link to a specific step, the report ends at that
-/// step. `options` overrides the number of participants and their votes.
+/// step. `options` overrides the script, the number of participants and their votes.
 ///
 /// Throws an `Error` if `scenario` is invalid or one of its interventions has no effect.
 #[wasm_bindgen(
@@ -45,9 +45,11 @@ pub fn simulate(
     let mut link = scenario::read(scenario)?;
     // `names.map(simulate)` passes an index here.
     if options.as_f64().is_none() {
-        link = participants::Participants::read(options)
-            .and_then(|size| size.for_run(link, scenario::is_file(scenario)))
-            .map_err(|why| JsError::new(&why))?;
+        let changed = participants::Participants::read(options).and_then(|options| {
+            let scripted = options.with_script(link, scenario::names_protocol(scenario))?;
+            options.for_run(scripted, scenario::is_file(scenario))
+        });
+        link = changed.map_err(|why| JsError::new(&why))?;
     }
     let played = Played::new(link.clone())?;
     let result = Simulated {
@@ -145,7 +147,7 @@ impl Search {
         #[wasm_bindgen(unchecked_optional_param_type = "Limits")] limits: &JsValue,
     ) -> Result<Self, JsError> {
         let is_protocol = scenario::protocol(scenario).is_some();
-        let job = limits::job(&scenario::read(scenario)?.scenario, is_protocol, limits)?.start()?;
+        let job = limits::job(scenario, is_protocol, limits)?.start()?;
         Ok(Self { job, is_protocol, seconds: 0.0 })
     }
 

@@ -6,7 +6,6 @@ use coordinator_checker::Limits;
 use coordinator_engine::{
     explore::{Budget, Goal, Grain, Method, Query, SearchSettings, Timing},
     fault::{BUDGET_KINDS, BudgetInfo},
-    scenario::Scenario,
 };
 use coordinator_explain::job::JobBuilder;
 use serde::{
@@ -18,7 +17,7 @@ use wasm_bindgen::prelude::*;
 
 use crate::{
     participants::{Participants, Votes},
-    text,
+    scenario, text,
 };
 
 /// The default memory limit, in MiB.
@@ -49,6 +48,10 @@ pub(crate) struct Asked {
     total_failure: bool,
     /// Whether `cuts` may be one-way, separate any two groups, and overlap.
     partial_cuts: bool,
+    /// The transactions of a store. With the name of a protocol, they run on one shard by default, or on three at
+    /// `kv-shard-snapshot`.
+    #[tsify(type = "string")]
+    script: Option<String>,
     /// The number of participants. Defaults to the number in the scenario, or to 3 if only a protocol name is given.
     participants: Option<Count>,
     /// One vote for each participant, or `"all"` for every combination, which is the default of the full check
@@ -76,12 +79,13 @@ pub(crate) struct Asked {
 }
 
 /// The names of the fields that come from no table of the core.
-const OTHER_FIELDS: [&str; 13] = [
+const OTHER_FIELDS: [&str; 14] = [
     "unbounded",
     "reduction",
     "timeouts",
     "total_failure",
     "partial_cuts",
+    "script",
     "participants",
     "votes",
     "timing",
@@ -134,6 +138,7 @@ impl<'de> Visitor<'de> for AskedFields {
                 (None, "timeouts") => asked.timeouts = fields.next_value()?,
                 (None, "total_failure") => asked.total_failure = fields.next_value()?,
                 (None, "partial_cuts") => asked.partial_cuts = fields.next_value()?,
+                (None, "script") => asked.script = fields.next_value()?,
                 (None, "participants") => asked.participants = fields.next_value()?,
                 (None, "votes") => asked.votes = fields.next_value()?,
                 (None, "timing") => asked.timing = Some(in_any_case(fields.next_value()?)?),
@@ -259,10 +264,11 @@ pub(crate) fn whole(number: f64) -> Option<u32> {
 
 /// Builds the check of a run from the caller's options.
 pub(crate) fn job(
-    scenario: &Scenario,
+    given: &JsValue,
     is_protocol: bool,
     limits: &JsValue,
 ) -> Result<JobBuilder, JsError> {
+    let link = scenario::read(given)?;
     let asked = read(limits).map_err(|why| JsError::new(&why))?;
     let memory = asked.memory.map_or(MEMORY, |memory| memory.0);
     if memory > MOST_MEMORY {
@@ -274,10 +280,15 @@ pub(crate) fn job(
         .votes
         .as_ref()
         .map_or(is_protocol || is_full_check, |votes| matches!(votes, Votes::All));
-    let participants = Participants { count: asked.participants, votes: asked.votes };
-    let scenario = participants.for_search(scenario).map_err(|why| JsError::new(&why))?;
+    let judges_script = asked.script.is_some();
+    let options =
+        Participants { script: asked.script, count: asked.participants, votes: asked.votes };
+    let scenario = options
+        .with_script(link, scenario::names_protocol(given))
+        .and_then(|link| options.for_search(&link.scenario))
+        .map_err(|why| JsError::new(&why))?;
     let method = if asked.reduction == Some(false) { Method::Exact } else { Method::Automatic };
-    let query = Query { method, ..Query::new(scenario) }
+    let query = Query { method, judges_script, ..Query::new(scenario) }
         .with_budget(Budget { all_votes, ..asked.budget })
         .with_timing(match asked.timing {
             None | Some(TimingName::Sync) => Timing::Synchronous,

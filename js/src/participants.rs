@@ -1,4 +1,4 @@
-//! The `participants` and `votes` settings of `simulate`, `check` and `Search`.
+//! The `script`, `participants` and `votes` settings of `simulate`, `check` and `Search`.
 
 use coordinator_engine::scenario::{Draft, Invalid, Link, Notes, Scenario, TextError};
 use coordinator_explain::compare::resized;
@@ -16,11 +16,15 @@ const VOTE: &str = r#"
 export type Vote = "yes" | "no" | "read" | "fail";
 "#;
 
-/// Overrides the size and the votes of a scenario.
+/// Overrides the script, the size and the votes of a scenario.
 #[derive(Default, Deserialize, Tsify)]
 #[tsify(rename = "RunOptions")]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct Participants {
+    /// The transactions of a store. With the name of a protocol, they run on one shard by default, or on three at
+    /// `kv-shard-snapshot`.
+    #[tsify(type = "string")]
+    pub(crate) script: Option<String>,
     /// The number of participants. Added participants vote YES.
     #[serde(rename = "participants")]
     pub(crate) count: Option<Count>,
@@ -63,7 +67,14 @@ impl Participants {
         options.map_err(|why| format!("invalid run options: {why}"))
     }
 
-    /// Applies the overrides to a link. Fails if an intervention refers to a process that no longer exists.
+    /// Applies the script. It is a new one if the scenario was given as the name of a protocol.
+    pub(crate) fn with_script(&self, link: Link, is_new: bool) -> Result<Link, String> {
+        let Some(script) = &self.script else { return Ok(link) };
+        let store = if is_new { link.scenario.for_new_script() } else { link.scenario };
+        store.with_transactions(script).map(Link::new).map_err(|why| format!("`script`: {why}"))
+    }
+
+    /// Applies the other overrides to a link. Fails if an intervention refers to a process that no longer exists.
     /// The interventions of a file are read as written, and others are translated to a new size.
     pub(crate) fn for_run(&self, link: Link, is_file: bool) -> Result<Link, String> {
         if matches!(self.votes, Some(Votes::All)) {
@@ -85,7 +96,7 @@ impl Participants {
         Ok(changed)
     }
 
-    /// Applies the overrides to a scenario for a search. Interventions are dropped if the participants or votes change.
+    /// Applies the size and the votes for a search. Interventions are dropped if the participants or votes change.
     pub(crate) fn for_search(&self, scenario: &Scenario) -> Result<Scenario, String> {
         let mut draft = Draft { votes: self.votes(scenario)?, ..scenario.draft() };
         if draft.votes != scenario.votes {
@@ -161,6 +172,18 @@ mod tests {
         assert!(one.for_search(&run.scenario).is_ok_and(|it| it.votes == [WorkOutcome::Refused]));
         assert_eq!(options("{}").for_search(&run.scenario).as_ref(), Ok(&run.scenario));
         assert!(one.for_run(run, false).is_err_and(|why| why.contains("s2")));
+    }
+
+    #[test]
+    fn only_a_new_script_gets_one_shard() {
+        let scripted = options(r#"{"script": "T1: r(x)\nT2: w(x)"}"#);
+        let shards = |is_new| {
+            let run = scripted.with_script(link("kv-no-locks"), is_new).expect("it is a store");
+            assert_eq!(run.scenario.script_text().as_deref(), Some("T1: r(x); T2: w(x)"));
+            run.scenario.votes.len()
+        };
+        assert_eq!((shards(true), shards(false)), (1, 2));
+        assert!(scripted.with_script(link("2pc-commit"), true).is_err());
     }
 
     #[test]

@@ -22,6 +22,11 @@ pub(crate) fn protocol(scenario: &JsValue) -> Option<Draft> {
     })
 }
 
+/// Returns whether the argument is the name of a protocol, even if a library run shares it.
+pub(crate) fn names_protocol(scenario: &JsValue) -> bool {
+    scenario.as_string().is_some_and(|name| ProtocolId::variant(name.trim()).is_some())
+}
+
 /// Parses a link, a link's code, the name of a library run or protocol, or a scenario file as text or as an object.
 pub(crate) fn read(scenario: &JsValue) -> Result<Link, JsError> {
     if let Some(draft) = protocol(scenario) {

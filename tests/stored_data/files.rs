@@ -62,7 +62,10 @@ impl Row {
         let file = &*self.file;
         match Kind::of(file) {
             Kind::Run => contents::run(release, &[file]),
-            Kind::Script => contents::run(release, &["kv-read-committed", "--script", file]),
+            // A script has no size of its own, and its run was recorded on three shards.
+            Kind::Script => {
+                contents::run(release, &["kv-read-committed", "--participants=3", "--script", file])
+            }
             Kind::Design => contents::design(release, file),
             Kind::SagaDefinition => {
                 let assumptions = self.assumptions.iter().flat_map(|it| ["--assumptions", it]);

@@ -20,7 +20,7 @@ const ALL: &str = "all";
 pub(crate) struct Participants {
     /// The number of participants, or of services in a saga.
     ///
-    /// A protocol has 3 by default. The flag removes the last participants of a run, or adds participants that vote
+    /// A protocol has 3 by default, and a new --script 1. The flag removes the last participants of a run, or adds participants that vote
     /// YES. The faults of a library run or a link keep their moments; those of a file are read as written.
     #[arg(long = "participants", value_name = "N")]
     #[arg(help_heading = heading::SCENARIO)]

@@ -11,7 +11,8 @@ use crate::{answer::Problem, input};
 pub(crate) struct StoreScript {
     /// The transactions of a key-value store, or their file.
     ///
-    /// For example: 'n = 5; T1: r(n) w(n = n + 1); T2: r(n for update); order: T1 T2'.
+    /// For example: 'n = 5; T1: r(n) w(n = n + 1); T2: r(n for update); order: T1 T2'. With the name of a protocol,
+    /// the script runs on 1 shard, or on 3 at kv-shard-snapshot. A run, a link or a file keeps its own number.
     #[arg(long, value_name = "SCRIPT", help_heading = heading::SCENARIO)]
     script: Option<String>,
 }
@@ -21,9 +22,12 @@ impl StoreScript {
         self.script.is_some()
     }
 
-    /// Returns the scenario with the script replaced. Its interventions must still name existing processes.
-    pub(crate) fn apply(&self, scenario: &Scenario) -> Result<Scenario, Problem> {
+    /// Replaces the script of the scenario that was read from `source`. Its interventions must still
+    /// name existing processes.
+    pub(crate) fn apply(&self, source: &str, scenario: &Scenario) -> Result<Scenario, Problem> {
         let Some(argument) = &self.script else { return Ok(scenario.clone()) };
+        let scenario =
+            if input::names_protocol(source) { &scenario.for_new_script() } else { scenario };
 
         // A script has a bracket, so one word without any can only be the name of a file.
         let is_file =
@@ -36,8 +40,5 @@ impl StoreScript {
 }
 
 fn with_script(scenario: &Scenario, script: &str) -> Result<Scenario, Problem> {
-    // Process numbers depend on the number of transactions. The text form refers to processes by
-    // name instead.
-    let line = format!("script: {}", script.replace('\n', ";"));
-    scenario.with_lines(&[line]).map_err(|why| Problem::new(format_args!("--script: {why}")))
+    scenario.with_transactions(script).map_err(|why| Problem::new(format_args!("--script: {why}")))
 }

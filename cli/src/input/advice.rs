@@ -46,7 +46,7 @@ pub(crate) fn advice(path: &str, kind: Kind) -> Option<String> {
             "check the definition that it describes, as in `coordinator saga check DEFINITION --assumptions {file}`"
         ),
         Kind::Script => format!(
-            "check it at an isolation level, as in `coordinator check kv-read-committed --participants 1 --script {file}`"
+            "check it at an isolation level, as in `coordinator check kv-read-committed --script {file}`"
         ),
         Kind::Recording => format!("check it with `coordinator saga check --exec -- cat {file}`"),
         Kind::Progress => "import it in Learn, which is at `learn/index.html` on the site".into(),

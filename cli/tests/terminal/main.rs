@@ -25,6 +25,7 @@ mod kits;
 mod lab;
 mod list;
 mod manual;
+mod new_script;
 mod numbers;
 mod output;
 mod package;

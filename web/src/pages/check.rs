@@ -7,6 +7,7 @@ mod figures;
 mod form;
 mod outcome;
 mod questions;
+mod shards;
 mod table;
 mod witness;
 

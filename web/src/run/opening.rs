@@ -22,7 +22,7 @@ pub enum Opening {
 }
 
 /// The number of participants in a check that names only a protocol.
-const PARTICIPANTS: u8 = 3;
+pub(crate) const PARTICIPANTS: u8 = 3;
 
 /// Parses a URL. On Check, the name of a protocol or variant stands for its default run with all
 /// votes searched.

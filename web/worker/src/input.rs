@@ -1,8 +1,9 @@
 //! Reads the text that users import, and finds the page for text that belongs elsewhere.
 
-use coordinator_engine::scenario::{Link, Scenario};
+use coordinator_engine::scenario::{Draft, Link, Scenario};
 use coordinator_input::{self as input, FenceError, Kind, clean, repair_link, unix_line_ends};
 use coordinator_learn::solution::Language;
+use coordinator_protocols::protocol::Level;
 use serde::{Deserialize, Serialize};
 
 use crate::messages::Reply;
@@ -87,8 +88,7 @@ pub(crate) fn clean_script(text: &str) -> Reply {
 fn scenario(text: &str, kind: Kind) -> Result<Scenario, String> {
     if kind == Kind::Script {
         // A script names no store. This one shows most anomalies, and Play offers the other levels.
-        let store = Scenario::from_text("protocol: kv-read-committed\nparticipants: 1");
-        let draft = store.map_err(|error| error.to_string())?.draft().with_script(text);
+        let draft = Draft::of_script(Level::ReadCommitted, text);
         draft.map_err(|error| error.to_string())?.build().map_err(|error| error.to_string())
     } else if kind == Kind::Scenario && !is_json(text) {
         Scenario::from_text(text).map_err(|error| error.to_string())

@@ -3,17 +3,32 @@
 #[cfg(test)]
 mod tests;
 
-use alloc::{string::String, vec::Vec};
+use alloc::{format, string::String, vec::Vec};
 
-use coordinator_protocols::protocol::{ProtocolInfo, READ_BACK, Script, ScriptError, ScriptInfo};
+use coordinator_protocols::protocol::{
+    Level, ProtocolInfo, READ_BACK, Script, ScriptError, ScriptInfo, WorkOutcome,
+};
 
 use super::{Draft, Invalid, Scenario};
 use crate::{
     nearest::nearest,
     program::{StoredWorkload, Workload, WorkloadError, workload::Key},
+    registry::ProtocolId,
 };
 
 impl Draft {
+    /// Creates a failure-free run of a new script at an isolation level, on that level's
+    /// [default number of shards](Level::default_shards).
+    ///
+    /// # Errors
+    /// If the script is invalid. The error names the problem and its position.
+    #[expect(clippy::missing_panics_doc, reason = "every level has a variant")]
+    pub fn of_script(level: Level, text: &str) -> Result<Self, WorkloadError> {
+        let (protocol, variant) = ProtocolId::variant(level.variant()).expect("it is registered");
+        let options = protocol.info().options_of(variant);
+        Self { options, ..Self::new(protocol, level.default_shards()) }.with_script(text)
+    }
+
     /// Replaces the script with one in textbook notation, such as `T1: r(x) w(y); T2: r(y)`. The
     /// built-in stores also take a [`Workload`].
     ///
@@ -129,6 +144,27 @@ impl Scenario {
     /// Returns whether the script differs from the protocol's default.
     pub fn has_own_script(&self) -> bool {
         self.workload.is_some() || self.script != initial(self.info())
+    }
+
+    /// Returns this scenario with another script. Unlike [`Draft::with_script`], it keeps the
+    /// interventions by the names of their processes, whose numbers depend on the script.
+    ///
+    /// # Errors
+    /// Returns the reason why the script is invalid, or why an intervention no longer fits.
+    pub fn with_transactions(&self, script: &str) -> Result<Self, String> {
+        self.with_lines(&[format!("script: {}", script.replace('\n', ";"))])
+    }
+
+    /// Returns a built-in store without its faults, on the shards that a new script gets. Any other
+    /// scenario stays as it is.
+    #[must_use]
+    pub fn for_new_script(&self) -> Self {
+        let resized = Level::of(&self.setup()).and_then(|level| {
+            let mut draft = self.undisturbed_draft();
+            draft.votes.resize(level.default_shards().into(), WorkOutcome::Done);
+            draft.build().ok()
+        });
+        resized.unwrap_or_else(|| self.clone())
     }
 
     /// Returns this scenario with a read-back, if it is an undisturbed run of a user's running store.

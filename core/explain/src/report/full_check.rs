@@ -148,6 +148,7 @@ fn describe_failure(Failure { query, run, source }: &Failure, report: &mut Check
         }
         Source::Search => return,
         Source::GivenRun => "the given run".into(),
+        Source::OwnOrder => "the script's own order".into(),
         Source::Example(id) => format!("the example of the known mistake {id}"),
     };
 

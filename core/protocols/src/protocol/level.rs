@@ -85,6 +85,12 @@ impl Level {
         matches!(self, Self::ReadCommitted | Self::ShardSnapshot | Self::Snapshot)
     }
 
+    /// Returns the number of shards that a new script gets. That is one, like a single database,
+    /// except at the level that differs from another only on several.
+    pub const fn default_shards(self) -> u8 {
+        if matches!(self, Self::ShardSnapshot) { 3 } else { 1 }
+    }
+
     /// Returns whether a transaction reads from a snapshot.
     pub const fn has_snapshots(self) -> bool {
         matches!(self, Self::ShardSnapshot | Self::Snapshot)

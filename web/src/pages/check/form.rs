@@ -13,7 +13,7 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::advanced::Advanced;
+use super::{advanced::Advanced, shards::use_default_shards};
 use crate::{
     hooks::use_goal_words::{GoalWords, use_goal_words},
     platform::worker::WorkerHandle,
@@ -68,7 +68,7 @@ pub(crate) fn CheckForm(props: &CheckFormProps) -> Html {
     let CheckFormProps { run, settings, code, worker, dispatch, .. } = props;
     let (wrong, say) = use_wrong((run.clone(), Some(settings.clone())));
     let words = use_goal_words(worker, code, settings);
-    let choices = Choices::new(run, (wrong.clone(), say.clone()), dispatch);
+    let choices = use_default_shards(Choices::new(run, (wrong.clone(), say.clone()), dispatch));
 
     let is_unbounded = settings.budget.unbounded;
     let is_offered =

@@ -33,6 +33,8 @@ pub struct Failure {
 pub enum Source {
     /// The scenario that the check was given.
     GivenRun,
+    /// The run of a user's script in its own order of statements.
+    OwnOrder,
     /// The library's example of the mistake with this id, which the options make.
     Example(&'static str),
     /// A search of the plan.
@@ -41,7 +43,8 @@ pub enum Source {
 
 impl Failure {
     /// Replays the given run, and the example of each mistake that its options make. A search may
-    /// miss either, because it may need a disk fault or many others.
+    /// miss either, because it may need a disk fault or many others. A script is replayed too,
+    /// because a search of four transactions may not reach the end of any run.
     pub(super) fn of_replay(query: &Query) -> Option<Self> {
         let given = &query.scenario;
         let replay = |scenario: Scenario, source| {
@@ -63,7 +66,9 @@ impl Failure {
             })
         };
 
-        let own = is_run(given).then(|| replay(given.clone(), Source::GivenRun)).flatten();
+        let own_order = given.has_own_script().then_some(Source::OwnOrder);
+        let source = if is_run(given) { Some(Source::GivenRun) } else { own_order };
+        let own = source.and_then(|source| replay(given.clone(), source));
         own.or_else(|| judged_mistakes(given).find_map(of_example))
     }
 
