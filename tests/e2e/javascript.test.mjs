@@ -73,6 +73,7 @@ suite(
       await ready(page, open);
       const design = (/** @type {string} */ rule) =>
         `check_design('design 1 "T" role A { saved n = 0 once "go" { n = 1 } } always "R": ${rule}')`;
+      const locked = 'T1: r(x for update) w(y); T2: r(x for update) r(y) w(y)';
       for (const [expression, expected] of [
         ["check('2pc', { participants: 1 })", ['pass', false]],
         ["check('3pc', { participants: 2 })", ['fail', undefined]],
@@ -83,6 +84,8 @@ suite(
         ["check('2pc-unilateral', { participants: 2, crashes: 1 })", ['fail', undefined]],
         ["check('2pc', { crashes: 1, states: 10 })", ['inconclusive', undefined]],
         ["check('2pc', { participants: 1, goal: 'blocked' })", [null, undefined]],
+        [`check('kv-read-committed', { script: '${locked}' })`, ['pass', false]],
+        [`check('kv-read-committed', { script: '${locked}', participants: 3 })`, ['fail', undefined]],
         [design('A.n <= 1'), ['inconclusive', undefined]],
         [design('A.n == 0'), ['fail', undefined]],
       ]) {

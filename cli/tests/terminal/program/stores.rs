@@ -144,6 +144,16 @@ fn a_store_fails_if_a_transaction_of_any_script_cannot_commit() {
 }
 
 #[test]
+fn a_store_may_merge_the_writes_of_a_key_but_must_report_one() {
+    let check = |name, reports| {
+        let flags = ["check", "--json", "--crashes", "0", "--script", "T1: w(x) w(x) r(x) w(x)"];
+        optimistic(name, &[("count < work.writes[key]", reports)]).run_with(&flags)
+    };
+    check("merges-writes", "count < 1").exits(0);
+    check("hides-writes", "count < 0").finds("RUNS");
+}
+
+#[test]
 fn a_store_that_cannot_run_on_one_shard_meets_the_scripts_at_its_own_size() {
     let two_shards = (SHARD_OF, r#"self.shards[1 if key == "x" else 0]"#);
     let store = no_wait("two-shards-bug", &[two_shards, IGNORES_READERS]);

@@ -356,8 +356,10 @@ impl Observations {
         let mut scripts = scripts.filter(|(id, _)| committed.contains(*id));
         let incomplete = scripts.find(|(id, script)| {
             script.iter().any(|it| {
-                count(*id, it.object, it.verb == WRITE)
-                    < script.iter().filter(|other| is_alike(other, it)).count()
+                // A user's store may buffer the writes of a key, and install only the last.
+                let may_merge = it.verb == WRITE && !setup.is_built_in();
+                let alike = script.iter().filter(|other| is_alike(other, it));
+                count(*id, it.object, it.verb == WRITE) < if may_merge { 1 } else { alike.count() }
             })
         });
 
