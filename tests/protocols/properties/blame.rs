@@ -5,13 +5,15 @@
 
 use coordinator_engine::{
     analysis::verdict::Verdict,
+    event::Event,
     fault::{Fault, Nature},
-    scenario::{Link, Scenario},
+    scenario::{Draft, Link, Scenario, Trigger},
     simulate::simulate,
     trace::Trace,
 };
 use coordinator_explain::story::{Cause, Ending, Explanation};
-use coordinator_protocols::protocol::ProcessId;
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
+use coordinator_tests::{draft, templates};
 
 use crate::causes::{Dice, fault_of, random_run, without_faults};
 
@@ -92,4 +94,63 @@ fn a_message_that_is_lost_after_the_coordinator_has_aborted_is_no_cause_of_the_a
         assert!(!explanation.cause.iter().any(is_told), "{link}\n{explanation}");
     }
     assert!(tested >= 10, "only {tested} runs had a late loss");
+}
+
+/// Returns a run in which one fault silences a peer of a process, which then times out. As in a
+/// counterexample, the scenario may force the timeout, and may repair the fault at once.
+fn run_with_a_timeout(calm: &Trace, dice: &mut Dice) -> Option<(Trace, Fault)> {
+    let step = u32::try_from(1 + dice.below(calm.steps.len())).expect("it is small");
+    let (now, ids) = (calm.snapshot(step), calm.setup.ids().collect::<Vec<_>>());
+    let process = ids[dice.below(ids.len())];
+    let timer = now.processes[process.index()].timers.first()?.kind;
+    let peer = calm.waiting(process, step).awaits.into_iter().find(|peer| *peer != process)?;
+
+    let (from, to) = (ProcessSet::one(peer), ProcessSet::one(process));
+    let (fault, repair) = match dice.below(4) {
+        0 => (Fault::Crash(peer), Some(Fault::Recover(peer))),
+        1 => {
+            let flight = now.flights.iter().find(|it| (it.from, it.to) == (peer, process))?;
+            (Fault::Drop(calm.messages[flight.id.index()].named()), None)
+        }
+        kind => (Fault::Cut { from, to, both_ways: kind == 2 }, Some(Fault::Heal)),
+    };
+
+    let mut draft = calm.scenario.draft().with(Trigger::Step(step), fault);
+    if dice.below(4) > 0 {
+        draft = draft.with(Trigger::Step(step + 1), Fault::Fire { process, timer });
+        if let Some(repair) = repair {
+            draft = draft.with(Trigger::Step(step + 2), repair);
+        }
+    }
+    let trace = simulate(&draft.build().ok()?);
+    let times_out =
+        |it: &Event| matches!(it, Event::TimedOut { process: who, .. } if *who == process);
+    trace.events.iter().any(times_out).then_some((trace, fault))
+}
+
+#[test]
+fn a_fault_that_caused_a_timeout_is_never_called_needless() {
+    let chain = include_str!("../full_check/bugs/needless-partition.lab");
+    let programs = [chain, templates::source("2pc"), templates::source("3pc")];
+    let programs = programs.map(|source| Draft::of_program(&templates::program(source), 2));
+    let built_in = [draft("2pc", 2), draft("3pc", 3), draft("2pc-unilateral", 2)];
+    let drafts = programs.into_iter().chain(built_in);
+    let calm: Vec<_> = drafts.map(|it| simulate(&it.build().expect("it is valid"))).collect();
+    // So the fault of each run below is the only possible cause of its timeouts.
+    assert!(!calm.iter().flat_map(|it| &it.events).any(|it| matches!(it, Event::TimedOut { .. })));
+
+    let (dice, mut harmful) = (&mut Dice(61), 0);
+    for calm in calm.iter().cycle().take(1_200) {
+        let Some((trace, fault)) = run_with_a_timeout(calm, dice) else { continue };
+        let explanation = Explanation::of(&trace);
+        let told = format!("{}\n{}", explanation.summary(), trace.scenario.to_text());
+        assert!(!explanation.summary().contains("did not need"), "{told}");
+
+        if violation(&trace).is_some() {
+            let mut blamed = explanation.cause.iter().filter_map(|cause| fault_of(&trace, cause));
+            assert!(blamed.any(|(_, other)| other == fault), "{told}");
+            harmful += 1;
+        }
+    }
+    assert!(harmful >= 10, "{harmful} runs violate a property");
 }

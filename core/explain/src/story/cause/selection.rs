@@ -5,7 +5,10 @@ mod recoveries;
 
 use alloc::{vec, vec::Vec};
 
-use coordinator_engine::{fault::Fault, simulate::SourceLines};
+use coordinator_engine::{
+    fault::Fault,
+    simulate::{SourceLines, forced_timeouts},
+};
 use coordinator_protocols::protocol::{Level, ProcessSet};
 
 use super::{
@@ -167,8 +170,11 @@ impl<'a> Selection<'a> {
             Statement::Compared(comparison) => Some(comparison),
             _ => None,
         });
+        // A replay forces the same timeouts without their causes, so it clears no earlier fault.
+        let is_untested = forced_timeouts(trace).last().is_some_and(|it| steps[0] < it.step);
         // If no fault mattered, singling some out would suggest that the others did.
         let are_needless = !comparison.is_some_and(Comparison::is_same)
+            && !is_untested
             && !steps.iter().any(|step| necessary.contains(step));
 
         let place = self.closing.len() - usize::from(comparison.is_some());

@@ -78,9 +78,24 @@ pub(super) fn behind_forced_timeouts(trace: &Trace) -> Vec<u32> {
         for peer in awaited {
             steps.extend(silencer(trace, (process, step), peer, &[]).map(|found| found.step));
             steps.extend(last_crash(trace, peer, step).filter(|_| !now.processes[peer.index()].up));
+            steps.extend(cuts_between(trace, peer, process, step).last());
         }
     }
     steps
+}
+
+/// Returns the steps of the partitions that keep the messages of `from` away from `to` at the step
+/// `end`, the latest first.
+fn cuts_between(
+    trace: &Trace,
+    from: ProcessId,
+    to: ProcessId,
+    end: u32,
+) -> impl Iterator<Item = u32> {
+    let crosses = move |event: &Event| matches!(event, Event::Cut { from: senders, to: receivers } if senders.contains(from) && receivers.contains(to));
+    let unhealed =
+        (0..end).rev().take_while(|step| !trace.events_of(*step).contains(&Event::Healed));
+    unhealed.filter(move |step| trace.events_of(*step).iter().any(crosses))
 }
 
 /// Returns the first decision sent to a blocked process. A shard serves several clients, and does
@@ -207,15 +222,13 @@ fn stopper<'a>(
     end: u32,
     told: &[u32],
 ) -> Option<Hindrance<'a>> {
-    let crosses = |event: &Event| matches!(event, Event::Cut { from, to } if from.contains(message.from) && to.contains(message.to));
     let step = match message.fate {
         Fate::Received(at) if at < end => return None,
         Fate::Lost(at, Loss::Dropped) if at < end => at,
-        Fate::Lost(at, Loss::Cut) if at < end && partition_suffices(trace, message) => (0..at)
-            .rev()
-            .take_while(|step| !trace.events_of(*step).contains(&Event::Healed))
-            .filter(|step| trace.events_of(*step).iter().any(crosses))
-            .min_by_key(|step| (!told.contains(step), *step))?,
+        Fate::Lost(at, Loss::Cut) if at < end && partition_suffices(trace, message) => {
+            cuts_between(trace, message.from, message.to, at)
+                .min_by_key(|step| (!told.contains(step), *step))?
+        }
         Fate::Lost(at, _) if at < end => last_crash(trace, message.to, at)?,
         _ => (message.sent_in..end).find(|step| {
             matches!(fault(trace, *step), Some(Fault::Delay { .. }))
