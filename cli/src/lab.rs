@@ -128,7 +128,7 @@ pub(crate) fn check(
     // reaches.
     let method = if args.coverage { Method::Exact } else { args.settings.method() };
     let job = args.settings.job(&query).method(method);
-    let (mut search, job) = search::Report::of(&job, args.settings.threads(), base)?;
+    let (mut search, job) = search::Report::of(&job, search::threads::available(), base)?;
     search.file = Some(file.into());
     let is_whole = search.job.check.search.result == SearchResult::None;
 

@@ -86,7 +86,7 @@ pub(crate) fn check(
     let query = with::apply(query, &args.with, &args.settings.schedules.participants)?;
     let query = Query { judges_script: args.script.is_given(), ..query };
     let mut report = match args.engine {
-        Engine::Ours => Report::of(&args.settings.job(&query), args.settings.threads(), base)?.0,
+        Engine::Ours => Report::of(&args.settings.job(&query), threads::available(), base)?.0,
         Engine::Stateright if let Some(why) = beyond_stateright(&args.settings) => {
             return Err(Problem::new(format_args!("stateright {why}")));
         }
@@ -168,14 +168,23 @@ impl Report {
             line.show("Searching", (states + more_states, bytes), cases);
         };
 
-        while !job.advance(SLICE) {
-            show(&job, 0);
+        let mut peak = 0;
+        loop {
             let searches = if threads > 1 { job.planned_searches() } else { Vec::new() };
-            if !searches.is_empty() {
-                threads::run(&mut job, &searches, threads, &mut show);
+            if !searches.is_empty()
+                && let Some(held) = threads::run(&mut job, &searches, threads, &mut show)
+            {
+                peak = peak.max(held);
+            } else if job.advance(SLICE) {
+                break;
             }
+            show(&job, 0);
         }
-        Ok((Self::new(&job, start, base), job))
+
+        let mut report = Self::new(&job, start, base);
+        let bytes = &mut report.job.check.search.bytes;
+        *bytes = peak.max(*bytes);
+        Ok((report, job))
     }
 
     fn new(job: &Job, start: Instant, base: &BaseUrl) -> Self {

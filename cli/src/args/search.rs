@@ -14,7 +14,7 @@ use coordinator_explain::job::JobBuilder;
 use coordinator_protocols::protocol::ProtocolFamily;
 
 use super::{Participants, StoreScript, heading, numbers};
-use crate::{answer::Problem, input::Origin, search::threads};
+use crate::{answer::Problem, input::Origin};
 
 /// The default memory limit, in MiB.
 pub(super) const MEMORY: u32 = 2048;
@@ -118,7 +118,7 @@ pub(crate) struct Schedules {
     /// are merged if the order of a program's broadcast may matter.
     #[arg(long, help_heading = heading::SEARCH, hide_short_help = true)]
     pub(crate) symmetry: bool,
-    /// The memory limit for the search, in MiB.
+    /// The memory limit for all searches together, in MiB.
     ///
     /// The default is 2048. For a design, it is that of `design check`.
     #[arg(long, value_name = "MB")]
@@ -168,11 +168,6 @@ impl Settings {
             job = job.timing(timing.into());
         }
         job
-    }
-
-    /// Returns the number of searches to run at once. Each may use all of a given memory limit.
-    pub(crate) fn threads(&self) -> usize {
-        if self.schedules.memory.is_some() { 1 } else { threads::available() }
     }
 
     /// Returns the search method that the flags select.

@@ -1,8 +1,6 @@
 //! The choice between the full check and a single search, and what the command line says about each.
 #![cfg(test)]
 
-use serde_json::Value;
-
 use crate::heard::{Heard, command, say, say_with};
 
 const SINGLE: &str = "This was a single search";
@@ -98,23 +96,6 @@ fn a_failure_says_whether_the_given_run_is_the_counterexample() {
     for arguments in ["3pc", "3pc --participants 2"] {
         let protocol = check(arguments).exits(1).out;
         assert!(!protocol.contains("given run") && !protocol.contains(HEALTHY), "{protocol}");
-    }
-}
-
-#[test]
-fn the_result_does_not_depend_on_the_number_of_threads() {
-    for (arguments, status) in [
-        ("2pc --participants 2 --votes yes,no", 0),
-        ("3pc --participants 2", 1),
-        ("2pc --participants 2 --states 2000", 3),
-    ] {
-        // A memory limit, even the default one, runs the searches one after another.
-        let [several, one] = ["", "--memory 2048"].map(|flag| -> Value {
-            let mut report = check(&format!("{arguments} {flag} --json")).exits(status).json();
-            report["seconds"].take();
-            report
-        });
-        assert_eq!(several, one, "{arguments}");
     }
 }
 

@@ -21,7 +21,7 @@ extern crate std;
 // The layers, in order. A module imports only from its own layer and earlier ones, which
 // `tests/tidy/module_layers.rs` checks.
 //
-// - `nearest`, `text_index`, `tla_models`: spelling, text search, and published specifications as models
+// - `heap`, `nearest`, `text_index`, `tla_models`: memory use, spelling, text search, and published specifications as models
 // - `program`, `fault`: what users write, and crashes, lost messages and other faults
 // - `registry`, `event`: the handle of every protocol, and what is observable in a run
 // - `snapshot`, `scenario`: the observable state, and the inputs of a run with their formats
@@ -34,6 +34,7 @@ pub mod event;
 pub mod explore;
 pub mod fault;
 pub mod goal;
+mod heap;
 mod nearest;
 pub mod program;
 pub mod registry;

@@ -73,6 +73,8 @@ pub struct Job {
     /// The single search, or the result of the full check so far.
     check: Check,
     progress: Progress,
+    /// The most memory that the searches have used at once, in bytes.
+    peak: u64,
     has_notes: bool,
     trusts_timers: bool,
     early_timeouts: Option<EarlyTimeouts>,
@@ -137,6 +139,7 @@ impl From<Check> for Job {
             full: None,
             finishing: FinishingSize::default(),
             progress: check.progress,
+            peak: 0,
             check,
             has_notes: true,
             trusts_timers: false,
@@ -182,6 +185,7 @@ impl Job {
         } else if !self.script.is_finished() {
             // The final statistics are those of the main search.
             let progress = self.script.advance(states).unwrap_or(self.progress);
+            self.peak = self.peak.max(progress.bytes);
             self.progress = if self.script.is_finished() { self.check.progress } else { progress };
         } else if !self.anomalies.is_finished() {
             self.anomalies.advance(states);
@@ -191,6 +195,7 @@ impl Job {
             search.advance(states);
         } else if !self.check.is_finished() {
             self.progress = self.check.advance(states);
+            self.peak = self.peak.max(self.progress.bytes);
             if self.check.is_finished() && self.has_notes {
                 self.early_timeouts = EarlyTimeouts::after(&self.check);
                 self.follow_up();
@@ -285,6 +290,8 @@ impl Job {
             lints: self.lints(),
         };
 
+        let bytes = &mut report.check.search.bytes;
+        *bytes = self.peak.max(self.finishing.bytes).max(*bytes);
         self.script.add_to(&mut report, &self.check);
         report.notes.extend(self.client_copy_note());
         report.notes.extend(self.deadlock.clone());

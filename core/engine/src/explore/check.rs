@@ -336,10 +336,11 @@ impl Exploration for Check {
         let states = states.min(10_000);
         if phase == Phase::Query
             && search.work() > LARGE << (2 * self.smaller.answered.len().min(3))
-            && let Some(progress) = self.smaller.advance(states, self.progress.bytes)
+            && let Some(progress) = self.smaller.advance(states, search.bytes)
         {
+            let bytes = progress.bytes + search.bytes;
             self.searches.push((phase, search));
-            return Progress { bytes: progress.bytes + self.progress.bytes, ..progress };
+            return Progress { bytes, ..progress };
         }
 
         let progress = search.advance(states);
@@ -359,7 +360,7 @@ impl Exploration for Check {
             answer => self.conclude(phase, &search, answer),
         }
 
-        self.progress
+        Progress { bytes: progress.bytes, ..self.progress }
     }
 
     fn answer(&mut self) -> QueryResult {

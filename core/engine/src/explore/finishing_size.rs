@@ -18,13 +18,15 @@ pub struct FinishingSize {
     attempt: Option<Box<FullCheck>>,
     /// The case whose required searches have all finished, once there is one.
     pub found: Option<Scenario>,
+    /// The peak memory use so far.
+    pub bytes: u64,
 }
 
 impl FinishingSize {
     /// Starts the search if a finished check is inconclusive because of its size.
     pub fn after(check: &FullCheck) -> Self {
         let attempt = smaller(check).filter(|_| !check.needs_given_size());
-        Self { attempt, found: None }
+        Self { attempt, found: None, bytes: 0 }
     }
 
     /// Returns whether no size is left to try.
@@ -36,6 +38,7 @@ impl FinishingSize {
     pub fn advance(&mut self, states: u32) {
         let Some(check) = &mut self.attempt else { return };
         check.advance(states);
+        self.bytes = self.bytes.max(check.progress().bytes);
         let is_settled = check.failure.is_some() || check.unfinished().is_some();
         if !is_settled && check.waiting().any(|search| search.is_required) {
             return;

@@ -37,6 +37,8 @@ pub(super) struct Tables {
     /// For each message, its index among the messages of its receiver.
     inbox_index: Vec<u32>,
     by_process: Vec<Table>,
+    /// The approximate memory use, without that of the processes.
+    pub(super) bytes: u64,
 }
 
 /// An assumption about the future of a process. If it never restarts, its log does not matter.

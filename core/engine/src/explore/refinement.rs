@@ -209,9 +209,14 @@ impl<const W: usize> Refinement<W> {
             return QueryResult::Unfinished;
         }
 
-        if self.search.model().0.has_obligations() && !self.sweep.advance(&mut self.search, states)
-        {
-            return QueryResult::Unfinished;
+        if self.search.model().0.has_obligations() {
+            let Progress { states: found, bytes, .. } = self.search.progress();
+            if bytes + found * size_of::<Obligations>() as u64 > self.query.limits().bytes {
+                return QueryResult::Limit(QueryLimit::Memory);
+            }
+            if !self.sweep.advance(&mut self.search, states) {
+                return QueryResult::Unfinished;
+            }
         }
         self.conclude()
     }

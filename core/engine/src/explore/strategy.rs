@@ -93,6 +93,10 @@ pub(super) struct Strategy {
     pub(super) blind_spots: BlindSpots,
     /// The number of turns so far.
     turns: u64,
+    /// The memory in use after the latest turn.
+    pub(super) bytes: u64,
+    /// The most memory in use after any turn, which is what the progress reports.
+    peak: u64,
     progress: Progress,
     reached: Reached,
 }
@@ -145,6 +149,8 @@ impl Strategy {
             proved: None,
             blind_spots: BlindSpots::default(),
             turns: 0,
+            bytes: 0,
+            peak: 0,
             progress: NO_PROGRESS,
             reached: Reached::new(),
             target,
@@ -179,7 +185,11 @@ impl Strategy {
     fn give_up_symmetry(&mut self) {
         let query = self.query.clone().with_symmetry(false);
         let plain = Self::new(&query, self.target.clone());
-        *self = Self { turns: self.turns, ..plain.expect("no query needs symmetry to be valid") };
+        *self = Self {
+            turns: self.turns,
+            peak: self.peak,
+            ..plain.expect("no query needs symmetry to be valid")
+        };
     }
 
     /// Returns whether a smaller model might still answer the query.
@@ -366,13 +376,13 @@ fn speculate<T>(query: &Query, mut work: impl FnMut() -> T) -> Option<T> {
 
 impl Exploration for Strategy {
     fn advance(&mut self, states: u32) -> Progress {
-        let mut bytes = self.progress.bytes;
         for _ in 0..states.div_ceil(TURN) {
             if self.answer == QueryResult::Unfinished {
-                bytes = self.turn();
+                self.bytes = self.turn();
             } else if let Some(runs) = self.runs.take_if(|_| self.answer == QueryResult::None) {
-                bytes = self.confirm(runs);
+                self.bytes = self.confirm(runs);
             }
+            self.peak = self.peak.max(self.bytes);
         }
 
         // An inconclusive search may prove some properties, but none counts until `RUNS` holds.
@@ -394,7 +404,7 @@ impl Exploration for Strategy {
         if self.answer != QueryResult::Unfinished {
             (self.search, self.helper) = (None, Helper::Done);
         }
-        Progress { bytes, ..self.progress }
+        Progress { bytes: self.peak, ..self.progress }
     }
 
     fn answer(&mut self) -> QueryResult {

@@ -40,7 +40,7 @@ pub struct SearchReport {
     pub depth: u32,
     /// The depth up to which all states were found.
     pub complete_depth: u32,
-    /// The number of bytes allocated.
+    /// The most bytes that the searches have held at once.
     pub bytes: u64,
     /// The goal of the search, serialised as its id.
     pub goal: Goal,

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use coordinator_protocols::protocol::{Names, ProcessId, ProcessSet, ProtocolInfo};
 
 use super::NonTriviality;
-use crate::event::Event;
+use crate::{event::Event, heap};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Disturbance {
@@ -89,6 +89,14 @@ impl Disturbance {
     pub(super) fn rename(&mut self, names: &Names) {
         if let Self::None { timers, .. } = self {
             *timers = names.reordered(timers);
+        }
+    }
+
+    /// Returns the bytes that this has allocated.
+    pub(super) fn heap_bytes(&self) -> usize {
+        match self {
+            Self::None { lengths, timers } => heap::of(lengths) + heap::of_nested(timers, heap::of),
+            Self::Since { .. } => 0,
         }
     }
 }

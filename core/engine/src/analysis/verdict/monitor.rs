@@ -396,6 +396,16 @@ impl Monitor {
         let Memory::Saga(observed) = &self.memory else { return None };
         observed.step_counts(saga, step)
     }
+
+    /// Returns the bytes that this has allocated.
+    pub(crate) fn heap_bytes(&self) -> usize {
+        match &self.memory {
+            Memory::AtomicCommit(observed) => observed.heap_bytes(),
+            Memory::Transactions(observed) => observed.heap_bytes(),
+            Memory::Saga(observed) => observed.heap_bytes(),
+            Memory::Workflow(observed) => observed.heap_bytes(),
+        }
+    }
 }
 
 fn apply<O>(rules: &[Rule<O>], observed: &O, setup: &Setup, future: Future, all: &mut Vec<Reason>) {

@@ -13,7 +13,7 @@ use super::{
     HalfDone, Place, PropertyKind, SagaReason, StepCounts, Termination, Unfinished, faults::Faults,
     rule::Future,
 };
-use crate::{event::Event, program::SetupExt};
+use crate::{event::Event, heap, program::SetupExt};
 
 const SAGA: &[PropertyInfo] = ProtocolFamily::Saga.info().properties;
 
@@ -101,5 +101,10 @@ impl Observations {
         };
 
         [all_or_none, self.doubled.map_or(SagaReason::NoneRepeated, repeated), termination]
+    }
+
+    /// Returns the bytes that this has allocated.
+    pub(super) const fn heap_bytes(&self) -> usize {
+        heap::of(&self.limits)
     }
 }

@@ -90,12 +90,11 @@ impl Monitors {
         for event in events {
             after.see(setup, event);
         }
-        self.memo.insert(key, self.known.number(after))
+        self.memo.insert(key, self.known.number_owning(after, Monitor::heap_bytes))
     }
 
     pub(super) fn bytes(&self) -> u64 {
-        // A monitor owns about twice its own size.
-        3 * self.known.bytes() + self.memo.bytes()
+        self.known.bytes() + self.memo.bytes()
     }
 }
 
@@ -142,7 +141,7 @@ impl Builder {
         let mut begun = |mut monitor: Monitor, only: Option<ProcessId>| {
             let seen = tables.beginning.iter().filter(|it| only.is_none() || it.process() == only);
             seen.for_each(|event| monitor.see(&setup, event));
-            monitors.known.number(monitor)
+            monitors.known.number_owning(monitor, Monitor::heap_bytes)
         };
 
         let mut locals = Vec::new();

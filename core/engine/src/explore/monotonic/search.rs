@@ -240,6 +240,10 @@ impl Space {
     fn bytes(&self) -> u64 {
         let Builder { tables, monitors, .. } = &self.model.builder;
         let frontier = self.frontier.capacity() * size_of::<(u32, u32)>();
-        tables.processes.borrow().bytes() + monitors.bytes() + self.cover.bytes() + frontier as u64
+        tables.bytes
+            + tables.processes.borrow().bytes()
+            + monitors.bytes()
+            + self.cover.bytes()
+            + frontier as u64
     }
 }

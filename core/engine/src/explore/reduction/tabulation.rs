@@ -295,6 +295,7 @@ impl Tabulation {
         let id = ProcessId(bounded(self.tables.len()));
         let Some(draft) = self.drafts.get_mut(id.index()) else {
             return Tabulated::Complete(Tables {
+                bytes: self.bytes() - self.processes.borrow().bytes(),
                 processes: self.processes.clone(),
                 beginning: core::mem::take(&mut self.beginning),
                 covered: core::mem::take(&mut self.covered),

@@ -14,6 +14,7 @@ use crate::{
     analysis::verdict::{BlindSpots, Monitor, PropertySet},
     event::{Event, Loss, MessageId},
     fault::{Budget, FAULTS, FaultKind},
+    heap,
 };
 
 /// The state that processes cannot observe.
@@ -30,6 +31,13 @@ pub(super) struct EnvironmentState {
     pub(super) crashed: ProcessSet,
     /// The messages that have arrived, sorted. Only the [calm](super::calm) model records them.
     pub(super) delivered: Vec<u32>,
+}
+
+impl EnvironmentState {
+    fn heap_bytes(&self) -> usize {
+        let Self { monitor, cuts, lost, delivered, .. } = self;
+        monitor.heap_bytes() + heap::of(cuts) + heap::of(lost) + heap::of(delivered)
+    }
 }
 
 /// A change to the environment.
@@ -188,7 +196,7 @@ impl EnvironmentTable {
     }
 
     fn number(&mut self, setup: &Setup, environment: EnvironmentState) -> u32 {
-        let number = self.known.number(environment);
+        let number = self.known.number_owning(environment, EnvironmentState::heap_bytes);
         if number as usize == self.facts.len() {
             let EnvironmentState { monitor, left, .. } = self.known.value(number);
             self.blind_spots.extend(monitor.blind_spots());
@@ -208,8 +216,7 @@ impl EnvironmentTable {
 
     /// Returns the approximate memory use in bytes.
     pub(super) fn bytes(&self) -> u64 {
-        // A monitor's heap allocations are estimated to be as large as the monitor itself.
-        2 * self.known.bytes() + self.turns.bytes() + self.memo.bytes()
+        self.known.bytes() + heap::of(&self.facts) as u64 + self.turns.bytes() + self.memo.bytes()
     }
 }
 

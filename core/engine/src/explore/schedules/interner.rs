@@ -8,6 +8,11 @@ use coordinator_protocols::num::{bounded, low_half};
 use hashbrown::HashTable;
 use rustc_hash::FxBuildHasher;
 
+use crate::heap;
+
+/// The fewest values for which an [`Interner`] makes room at a time.
+const MIN_GROWTH: usize = 16;
+
 /// A set of values, numbered from zero.
 #[derive(Clone)]
 pub(in crate::explore) struct Interner<T> {
@@ -16,11 +21,13 @@ pub(in crate::explore) struct Interner<T> {
     hashes: Vec<u32>,
     /// The ids. An `IndexSet` would take twice the memory for these and the hashes.
     table: HashTable<u32>,
+    /// The bytes that the values have allocated, as far as [`Self::number_owning`] was told.
+    owned: usize,
 }
 
 impl<T: Eq + Hash> Interner<T> {
     pub(in crate::explore) fn new() -> Self {
-        Self { values: Vec::new(), hashes: Vec::new(), table: HashTable::new() }
+        Self { values: Vec::new(), hashes: Vec::new(), table: HashTable::new(), owned: 0 }
     }
 
     /// Creates a set in which `first` has the id 0.
@@ -46,9 +53,21 @@ impl<T: Eq + Hash> Interner<T> {
             return number;
         }
         let number = bounded(self.values.len());
+        // The values may hold most of a search's memory, so doubling them would overshoot its limit.
+        if self.values.len() == self.values.capacity() {
+            self.values.reserve_exact(self.values.len() / 4 + MIN_GROWTH);
+        }
         self.values.push(value);
         self.hashes.push(hash);
         self.table.insert_unique(widened(hash), number, |id| widened(self.hashes[*id as usize]));
+        number
+    }
+
+    /// Like [`Self::number`], but counts the bytes that a new value `owns` as memory in use.
+    pub(in crate::explore) fn number_owning(&mut self, value: T, owns: fn(&T) -> usize) -> u32 {
+        let known = self.len();
+        let number = self.number(value);
+        self.owned += self.values.get(known).map_or(0, owns);
         number
     }
 
@@ -71,43 +90,32 @@ impl<T: Eq + Hash> Interner<T> {
         self.values.get(number)
     }
 
-    /// Returns the approximate memory use in bytes, excluding the values' own allocations.
+    /// Returns the approximate memory use in bytes.
     pub(in crate::explore) fn bytes(&self) -> u64 {
-        let each = self.values.capacity() * size_of::<T>();
+        let each = self.values.capacity() * size_of::<T>() + self.owned;
         (each + self.hashes.capacity() * size_of::<u32>()) as u64 + peak_bytes(&self.table)
     }
 }
 
 /// Numbers for lists of ids, with a count of the lists' own memory.
-pub(super) struct ListInterner {
-    lists: Interner<Box<[u32]>>,
-    list_bytes: u64,
-}
+pub(super) struct ListInterner(Interner<Box<[u32]>>);
 
 impl ListInterner {
-    /// The average cost of an allocation beyond its contents, for a header and alignment.
-    const OVERHEAD: usize = 20;
-
     pub(super) fn new() -> Self {
-        Self { lists: Interner::new(), list_bytes: 0 }
+        Self(Interner::new())
     }
 
     /// See [`Interner::number`].
     pub(super) fn number(&mut self, list: Box<[u32]>) -> u32 {
-        let (known, bytes) = (self.lists.len(), size_of_val(&*list) + Self::OVERHEAD);
-        let number = self.lists.number(list);
-        if self.lists.len() > known {
-            self.list_bytes += bytes as u64;
-        }
-        number
+        self.0.number_owning(list, |list| heap::block(size_of_val(&**list)))
     }
 
     pub(super) fn value(&self, number: u32) -> &[u32] {
-        self.lists.value(number)
+        self.0.value(number)
     }
 
     pub(super) fn bytes(&self) -> u64 {
-        self.lists.bytes() + self.list_bytes
+        self.0.bytes()
     }
 }
 

@@ -9,7 +9,7 @@ use super::{
     interner::{Interner, Memo},
     processes::{Beginning, NodeView, Reaction, SharedProcesses, Stimulus},
 };
-use crate::{analysis::verdict::Monitor, event::Event, program::Reached};
+use crate::{analysis::verdict::Monitor, event::Event, heap, program::Reached};
 
 /// A transition of one process and its visible effects.
 pub(super) struct Change {
@@ -122,7 +122,7 @@ impl NodeTransitions {
 
         sent.sort_unstable();
         events.retain(|event| Monitor::depends_on(setup, event));
-        let happening = self.happenings.number(events);
+        let happening = self.happenings.number_owning(events, heap::of);
         let number = u32::try_from(self.changes.len()).expect("memory ends before the numbers do");
         self.changes.push(Change { node, sent: sent.into(), happening });
         Some(self.memo.insert(key, number))

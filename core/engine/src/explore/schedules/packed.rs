@@ -8,7 +8,8 @@ use coordinator_protocols::protocol::ProcessSet;
 use rustc_hash::FxBuildHasher;
 
 use super::{
-    EnvironmentStep, FIRST, INEXACT, Obligations, Row, ScheduleStep, Schedules, Stimulus, node,
+    EnvironmentStep, FIRST, INEXACT, Obligations, Reduction, Row, ScheduleStep, Schedules,
+    Stimulus, node,
 };
 use crate::{
     explore::replay::{Plan, Planned},
@@ -186,7 +187,12 @@ impl<const W: usize> Model for Packed<W> {
 
     fn bytes(&self) -> u64 {
         let Schedules { networks, transitions, deliveries, environments, symmetry, .. } = &self.0;
-        networks.bytes()
+        let tables = match &self.0.recipe.reduction {
+            Reduction::Tables(tables) => tables.bytes,
+            Reduction::None | Reduction::Undeliverable => 0,
+        };
+        tables
+            + networks.bytes()
             + transitions.bytes()
             + deliveries.bytes()
             + environments.bytes()

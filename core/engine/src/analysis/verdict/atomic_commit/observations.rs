@@ -16,6 +16,7 @@ use crate::{
         Summary, Unfinished, decisions::DecisionTimes, disturbance::Disturbance, faults::Faults,
     },
     event::Event,
+    heap,
     program::SetupExt,
 };
 
@@ -411,5 +412,10 @@ impl Observations {
             *id = names.of(*id);
             *set = names.of_all(*set);
         }
+    }
+
+    /// Returns the bytes that this has allocated.
+    pub(in super::super) fn heap_bytes(&self) -> usize {
+        heap::of(&self.decisions) + heap::of(&self.standings) + self.disturbance.heap_bytes()
     }
 }

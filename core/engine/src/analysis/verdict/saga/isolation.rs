@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Isolation {
     /// The reads, ordered by saga and key.
-    reads: Vec<Read>,
+    pub(super) reads: Vec<Read>,
     /// The first read of data written by another, unfinished saga.
     pub(super) dirty: Option<(u8, u8, u32)>,
     /// The first write over data that another saga had changed since the writer read it.
@@ -15,7 +15,7 @@ pub(super) struct Isolation {
 
 /// A saga has read a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-struct Read {
+pub(super) struct Read {
     saga: u8,
     key: u8,
     /// The saga that has written the key since.

@@ -15,6 +15,7 @@ use crate::{
     analysis::verdict::{NonTriviality, Unfinished, disturbance::Disturbance, faults::Faults},
     event::Event,
     fault::Fault,
+    heap,
     program::{RunKind, SetupExt},
 };
 
@@ -420,5 +421,15 @@ impl Observations {
         {
             *set = names.of_all(*set);
         }
+    }
+
+    /// Returns the bytes that this has allocated.
+    pub(in super::super) fn heap_bytes(&self) -> usize {
+        heap::of(&self.decisions)
+            + heap::of(&self.work)
+            + heap::of(&self.isolation.reads)
+            + heap::of_nested(&self.sagas, |(_, saga)| heap::of(&saga.steps))
+            + heap::of_nested(&self.unflushed, |counts| counts.as_ref().map_or(0, heap::of))
+            + self.disturbance.heap_bytes()
     }
 }

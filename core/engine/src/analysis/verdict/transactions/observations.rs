@@ -16,6 +16,7 @@ use super::{
 use crate::{
     analysis::verdict::{Unfinished, decisions::DecisionTimes, faults::Faults},
     event::Event,
+    heap,
 };
 
 /// The index of `w` among the verbs of a script.
@@ -397,5 +398,11 @@ impl Observations {
             }
         }
         found
+    }
+
+    /// Returns the bytes that this has allocated.
+    pub(in super::super) fn heap_bytes(&self) -> usize {
+        let history = heap::of_nested(&self.history, |(_, operations)| heap::of(operations));
+        history + heap::of(&self.ends) + heap::of(&self.occurrences)
     }
 }
