@@ -18,6 +18,9 @@ fn main() -> Result<(), Box<dyn Error>> {
 
     let report = job.report().check;
     println!("{}", report.search.sentence);
+    for claim in &report.search.claims {
+        println!("  - {claim}");
+    }
     for property in &report.properties {
         println!("  {:<8}{}", property.id, property.result.name());
     }

@@ -26,7 +26,7 @@ use crate::{
     run::model::{check_names, labels, search_state::Stage},
     widgets::{
         rich_text::rich,
-        verdict_table::{Counterexamples, explanation, verdict_table},
+        verdict_table::{Counterexamples, claims, explanation, verdict_table},
     },
 };
 
@@ -275,6 +275,7 @@ fn done(checked: &Checked, id: &str, chosen: &UseStateHandle<ChosenRun>) -> Html
     html! {
         <div class="answered">
             <p role="status"><strong>{ checked.headline() }</strong></p>
+            { claims(&report.claims) }
             if let Some(why) = explanation(checked) {
                 <p>{ why }</p>
             }

@@ -181,6 +181,15 @@ fn an_answer_names_its_fault_or_its_bound() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
+fn a_yes_says_if_only_a_smaller_case_has_met_faults() {
+    let answer = ask(Question::Safety, variant("paxos-commit"));
+    assert_eq!(answer.short, ShortAnswer::Yes);
+    assert_eq!(answer.smaller_case.as_deref(), Some("2 participants, ballots per leader: 1"));
+    assert!(answer.claims().any(|claim| claim.ends_with("runs without faults.")), "{answer:?}");
+}
+
+#[test]
+#[cfg_attr(playground, ignore)]
 fn an_inconclusive_search_leads_to_a_smaller_case_and_never_to_a_pass() {
     let answer = ask_with(Question::Blocking, variant("2pc"), |checked, number| {
         if number == 0 {
