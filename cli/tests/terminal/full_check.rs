@@ -58,8 +58,13 @@ fn sizes_votes_options_scripts_expectations_and_limits_keep_the_full_check() {
     ] {
         assert_eq!(check(&format!("{arguments} --json")).json()["scope"], "full", "{arguments}");
         let out = check(arguments).exits(0).out;
-        let headline = out.lines().next().unwrap();
-        assert!(headline.contains("crash") && !out.contains(SINGLE), "{out}");
+        let claim = out.lines().nth(1).unwrap();
+        assert!(
+            claim.starts_with("  - Checked with ")
+                && claim.contains("crash")
+                && !out.contains(SINGLE),
+            "{out}"
+        );
     }
 }
 
