@@ -2,6 +2,7 @@
 
 mod checklist;
 mod course_files;
+mod early_timeouts;
 mod markers;
 mod method;
 mod specification;

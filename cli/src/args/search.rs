@@ -82,7 +82,7 @@ pub(crate) struct Settings {
     pub(crate) expect: Option<Expect>,
     /// Fails if a pass has a warning.
     ///
-    /// A warning is a lint of a Lab program, a task's harmless breach or extra timer, or a violation by an early
+    /// A warning is a lint of a Lab program, a task's harmless breach, or a violation by an early
     /// timeout after a single search.
     #[arg(long)]
     pub(crate) strict: bool,

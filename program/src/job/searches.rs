@@ -39,7 +39,8 @@ impl Searches {
         let mut given_runs = Vec::new();
         for check in &task.checks {
             let mut requirement = Requirement::default();
-            if check.baseline || !is_baseline {
+            let versions = task.versions_of(check, session.program());
+            for check in versions.iter().filter(|check| check.baseline || !is_baseline) {
                 for &size in &check.participants {
                     let draft = match ProtocolId::named("2pc") {
                         Some(built_in) if check.baseline && !is_baseline => {

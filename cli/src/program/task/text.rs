@@ -47,13 +47,13 @@ impl Text<'_> {
         self.graded.task.broken_rule.as_ref().is_some_and(|rule| rule.is_error)
     }
 
-    /// Returns the heading and the text of an error that breaks no rule, of each caveat that the
-    /// headline does not state, and of the warning about a timer.
+    /// Returns the heading and the text of an error that breaks no rule, and of each caveat that
+    /// the headline does not state.
     pub(super) fn notices(&self) -> impl Iterator<Item = (&'static str, &String)> {
         let report = &self.graded.task;
         let error = report.error.iter().filter(|_| !self.has_slip()).map(|error| ("Error", error));
         let caveats = report.caveats.iter().skip(1).map(|caveat| ("Also", caveat));
-        error.chain(caveats).chain(report.timer_warning.iter().map(|warning| ("Warning", warning)))
+        error.chain(caveats)
     }
 
     fn printed_notices(&self) -> String {

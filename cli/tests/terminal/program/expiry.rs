@@ -1,4 +1,4 @@
-//! If a solution wrongly gives up after a timeout, the grader points to the timeout and not to correct code.
+//! If a solution wrongly gives up after a timeout, the grader fails it, and points to the timeout and not to correct code.
 
 use serde_json::Value;
 
@@ -38,6 +38,51 @@ fn impatient(limit: u8) -> Project {
         2,
         &[(boot, &format!("self.tries = 0; {boot}")), (ask, &counted)],
     )
+}
+
+/// Returns the answer of task 1 or 4, whose leader arms a timer that outlasts every ordinary run.
+fn timed(name: &str, task: u8, on_timeout: &str) -> Project {
+    let (start, waiting) =
+        ("    def on_start(self) -> None:\n", "self.state in ('WAIT', 'EXECUTING')");
+    let handlers = format!(
+        "    timers = {{'patience': 20}}
+    def awaits(self, timer): return []
+    def on_timeout(self, timer, again):
+        if {waiting}:
+            {on_timeout}
+    def on_start(self): self.arm('patience'); self.begin()
+    def begin(self):\n"
+    );
+    let first = if task == 1 { "        self.begin_round(" } else { "        self.execute(0)" };
+    solution(name, task, &[(&format!("{start}{first}"), &format!("{handlers}{first}"))])
+}
+
+#[test]
+fn a_task_without_faults_fails_a_solution_that_is_unsafe_after_a_timeout() {
+    let majority =
+        "self.decide('COMMIT' if 2 * len(self.missing) < len(self.participants) else 'ABORT')";
+    let patient = format!("{majority} if again else self.arm('patience', again=True)");
+    for (name, task, on_timeout) in [
+        ("majority", 1, majority),
+        ("patient-majority", 1, &patient),
+        ("silence-is-success", 4, "self.execute(self.step + 1)"),
+    ] {
+        let report = graded(&timed(name, task, on_timeout), task, 1);
+        let checks = report["checks"].as_array().unwrap();
+        let failed = checks.iter().find(|check| check["result"] == "failed").unwrap();
+        assert_eq!(failed["name"], "no-faults", "{failed}");
+        assert!(failed["hints"].to_string().contains("when its timer fired"), "{failed}");
+    }
+}
+
+#[test]
+fn a_task_without_faults_passes_a_solution_that_is_safe_after_a_timeout() {
+    for (name, task, on_timeout) in [("aborts", 1, "self.decide('ABORT')"), ("waits", 4, "pass")] {
+        let check = format!("check --task {task} --strict --json");
+        let report = timed(name, task, on_timeout).run(&check).exits(0).json();
+        let bounds = report["task"]["bounds_summary"].as_str().unwrap();
+        assert!(bounds.contains("early timeouts"), "{bounds}");
+    }
 }
 
 #[test]

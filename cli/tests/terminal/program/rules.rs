@@ -106,25 +106,6 @@ fn an_unnecessary_forced_write_is_a_warning_that_fails_only_strict_grading() {
 }
 
 #[test]
-fn a_timer_that_the_task_does_not_ask_for_is_a_warning_that_fails_only_strict_grading() {
-    let timer = "    timers = {\"patience\": 1}
-    def awaits(self, timer): return []
-    def on_timeout(self, timer, again): pass
-    def on_start(self): self.arm(\"patience\"); self.begin()
-    def begin(self):
-        self.begin_round(";
-    let start = "    def on_start(self) -> None:\n        self.begin_round(";
-    let project = solution("extra-timer", 1, &[(start, timer)]);
-    assert_eq!(check_rules(&project, 1).exits(0).json()["has_caveats"], true);
-
-    let task = project.main.with_file_name("task.toml");
-    let check = ["check", "--task", task.to_str().unwrap()];
-    let out = project.run_with(&check).exits(0).out;
-    assert!(out.starts_with("Pass. ") && out.contains("Warning: The program arms"), "{out}");
-    project.run_with(&[&check[..], &["--strict"]].concat()).exits(1);
-}
-
-#[test]
 fn task_rules_are_still_checked_for_a_message_with_extra_fields() {
     let fields =
         ("\"RECEIPT\")\n        self.state", "\"RECEIPT\", first=True)\n        self.state");

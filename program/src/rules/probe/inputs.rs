@@ -60,9 +60,7 @@ impl Probe {
 
         let timeout = |(name, again)| (Input::Timeout, json!({ "timeout": name, "again": again }));
         inputs.extend(process.timers.iter().map(timeout));
-        if !monitor.role().judges_timeouts() && self.unjudged_timer.is_none() {
-            self.unjudged_timer = process.timers.keys().next().cloned();
-        }
+        self.has_unjudged_timer |= !monitor.role().judges_timeouts() && !process.timers.is_empty();
 
         if search.may_restart && monitor.role().may_restart() {
             let lengths = process.stable..=process.log.len();

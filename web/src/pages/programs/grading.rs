@@ -40,7 +40,6 @@ pub(super) struct TaskReport {
     /// The lines of the checklist, and whether all of them have their marks yet.
     pub(super) lines: Vec<MarkedLine>,
     pub(super) is_marked: bool,
-    pub(super) timer_warning: Option<String>,
     /// The blind spots of the checks. Each makes the result inconclusive.
     pub(super) caveats: Vec<String>,
     /// A sentence that names the program on which the baseline checks ran.
@@ -60,7 +59,6 @@ impl TaskReport {
             warning: reply.warning,
             lines: reply.lines,
             is_marked: true,
-            timer_warning: reply.timer_warning,
             caveats: reply.caveats,
             baseline: None,
             comparison: None,

@@ -126,7 +126,6 @@ pub(super) fn summary(state: &Store, check_harder: Callback<MouseEvent>) -> Html
             for caveat in &report.caveats {
                 { notice("Inconclusive", caveat) }
             }
-            { for report.timer_warning.iter().map(|warning| notice("Warning", warning)) }
             { for report.warning.iter().map(|rule| broken_rule::note(state, rule, true, html! {})) }
             if has_passed {
                 for exclusion in &report.exclusions {

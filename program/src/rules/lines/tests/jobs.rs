@@ -109,7 +109,7 @@ fn a_program_that_misbehaves_only_during_marking_keeps_its_verdict() {
 }
 
 #[test]
-fn a_timer_that_no_rule_judges_gets_a_warning() {
+fn the_bounds_of_the_rules_exclude_a_timer_that_no_rule_judges() {
     let timer = "    timers = {\"patience\": 1}
     def awaits(self, timer): return []
     def on_timeout(self, timer, again): pass
@@ -117,8 +117,7 @@ fn a_timer_that_no_rule_judges_gets_a_warning() {
     def begin(";
     for number in [1, 4] {
         let report = pass(number, &answer(number).replacen("    def on_start(", timer, 1));
-        assert_eq!(report.verdict(), CheckVerdict::PassWithWarnings);
-        assert!(report.timer_warning.unwrap().contains("the timer `patience`"));
+        assert_eq!(report.verdict(), CheckVerdict::Pass);
         assert!(report.bounds.contains("excludes timeouts"), "{}", report.bounds);
     }
 }
