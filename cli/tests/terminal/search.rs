@@ -216,7 +216,7 @@ fn a_goal_may_name_a_state_in_any_form_but_not_a_state_of_another_role() {
 
     check("state(p1) = END").is_refused_with(&["p1 has no state END: its states are INITIAL, "]);
     assert!(
-        check("decided(commit) and decided(abort)").out.contains("a broadcast has a fixed order")
+        check("decided(commit) and decided(abort)").out.contains("can lose any of its messages")
     );
     for own in ["state(p1) = PRECOMMITTED", "state(p1) = PRECOMMIT", "state(p1) = Pre-committed"] {
         assert!(check(own).out.starts_with("Reachable: p1 is in state PRECOMMITTED."), "{own}");

@@ -3,12 +3,14 @@
 
 use coordinator_engine::{
     analysis::verdict::{Ruling, Verdict},
-    explore::{Query, QueryLimit, QueryResult, SearchSettings, explore},
+    explore::{Goal, Method, Query, QueryLimit, QueryResult, SearchSettings, explore},
+    goal::Expression,
     program::Program,
-    scenario::Draft,
+    scenario::{Draft, Link, Scenario},
     simulate::simulate,
 };
 use coordinator_tests::every_vote;
+use proptest::{prelude::*, sample::select};
 
 /// Only a participant that refuses becomes in doubt, and only if another one accepts.
 const VOTES_DIFFER: &str = "
@@ -170,4 +172,68 @@ fn a_search_with_too_many_vote_permutations_is_inconclusive() {
 fn a_search_with_too_many_vote_permutations_still_finds_a_violation() {
     let query = query(&committing_after("GO"), 8, "votes=all&goal=violated(AC1)");
     assert_eq!(violated(&query), Some("AC1"));
+}
+
+/// Returns whether one crash reaches a goal. The link of the witness must show the goal.
+fn is_reachable(run: &str, goal: &str, method: Method) -> bool {
+    let scenario = Scenario::from_text(run).expect("it is valid");
+    let query = SearchSettings::parse("crashes=1").expect("it is valid").of(scenario);
+    let witness = match search(&Query { method, ..query }.with_goal(Goal::of_text(goal))).0 {
+        QueryResult::Found(witness) => witness,
+        QueryResult::None => return false,
+        other => panic!("{goal}: {other:?}"),
+    };
+
+    let scenario = Link::parse(&witness.link().code()).expect("it is valid").scenario;
+    let expression = Expression::parse(goal, &scenario).expect("it is valid");
+    assert!(expression.first_cursor(&simulate(&scenario)).is_some(), "{run}: {goal}");
+    true
+}
+
+#[test]
+fn a_crash_during_a_broadcast_may_inform_any_of_its_receivers() {
+    for method in [Method::Exact, Method::Reduced] {
+        for goal in [
+            "blocked(p1) and decided(commit) by p2",
+            "blocked(p2) and decided(commit) by p1 and decided(commit) by p3",
+            "blocked(p1, p2) and decided(commit) by p3",
+        ] {
+            assert!(is_reachable("protocol: 2pc", goal, method), "{goal}");
+        }
+        let with_coordinator = "blocked(p1) and decided(commit) by p2 and up(C)";
+        assert!(!is_reachable("protocol: 2pc\nparticipants: 2", with_coordinator, method));
+    }
+}
+
+/// Returns a condition on the participant `#`.
+fn condition() -> impl Strategy<Value = String> {
+    let atoms = [
+        "blocked(#)",
+        "in_doubt(#)",
+        "down(#)",
+        "knows(#)",
+        "locks(#)",
+        "decided(commit) by #",
+        "decided(abort) by #",
+    ];
+    (select(&["", "", "", "not "]), select(atoms.to_vec())).prop_map(|(not, it)| [not, it].concat())
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(48))]
+
+    #[test]
+    fn swapping_interchangeable_participants_never_changes_whether_a_goal_is_reachable(
+        protocol in select(&["2pc", "2pc-pa", "2pc-pc", "2pc-cooperative"]),
+        first in prop_oneof![Just("blocked(#)".to_owned()), condition()],
+        second in prop_oneof![Just("decided(commit) by #".to_owned()), condition()],
+        coordinator in select(&["", " and down(C)", " and decided(commit) by C"]),
+    ) {
+        let run = format!("protocol: {protocol}\nparticipants: 2");
+        let reaches = |one, other| {
+            let (first, second) = (first.replace('#', one), second.replace('#', other));
+            is_reachable(&run, &format!("{first} and {second}{coordinator}"), Method::Automatic)
+        };
+        prop_assert_eq!(reaches("p1", "p2"), reaches("p2", "p1"));
+    }
 }

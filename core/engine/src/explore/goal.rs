@@ -261,6 +261,12 @@ impl Target {
         matches!(self, Self::Violated | Self::Safety | Self::Properties(_))
     }
 
+    /// Returns whether a search lets a crash interrupt a broadcast in any order of its receivers. The
+    /// other targets are guarantees, which name no process, and whose searches are the largest.
+    pub const fn has_every_broadcast_order(&self) -> bool {
+        matches!(self, Self::Decided(_) | Self::Reached(_) | Self::Expression(_))
+    }
+
     /// Returns the ids of the properties that the target names, which the protocol need not promise.
     pub(crate) fn asked(&self) -> &[&'static str] {
         if let Self::Properties(ids) = self { ids } else { &[] }

@@ -9,6 +9,9 @@
 //! conclusive. If it does find something, the search is repeated with a higher cap, up to
 //! [`MAX_COPIES`].
 //!
+//! If a [condition](Target::has_every_broadcast_order) is unreachable, and a crash could interrupt a
+//! broadcast, all of this is repeated with every order of the receivers.
+//!
 //! A violation is reported only after the simulator has reproduced it.
 
 use alloc::{boxed::Box, vec::Vec};
@@ -247,6 +250,11 @@ impl<const W: usize> Refinement<W> {
 
         if let Some(run) = self.plain_violation() {
             return QueryResult::Found(Box::new(run));
+        }
+        if self.search.model().0.has_omitted_orders {
+            let recipe = Recipe { has_every_order: true, ..self.recipe.clone() };
+            *self = Self::new(self.query.clone(), self.target.clone(), recipe);
+            return QueryResult::Unfinished;
         }
 
         self.unproved = if self.target.is_about_liveness() { all.unproved() } else { 0 };

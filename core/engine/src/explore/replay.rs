@@ -30,6 +30,8 @@ pub(super) enum Planned<L> {
     Step(ScheduleStep<L>),
     /// Delivers any copies in flight of a message that the model has discarded.
     Discard(L),
+    /// Drops the message that the previous step has sent, and that the model has not.
+    DropNewest,
 }
 
 impl<L> Plan<L> {
@@ -38,6 +40,7 @@ impl<L> Plan<L> {
         let steps = self.steps.iter().map(|planned| match planned {
             Planned::Step(step) => Planned::Step(step.map_message(&message)),
             Planned::Discard(it) => Planned::Discard(message(it)),
+            Planned::DropNewest => Planned::DropNewest,
         });
         Plan { steps: steps.collect(), is_exact: self.is_exact }
     }
@@ -72,6 +75,7 @@ pub(super) fn scenario<P: Runnable>(
         match planned {
             Planned::Step(step) => replay.make(step),
             Planned::Discard(envelope) => replay.discard(envelope),
+            Planned::DropNewest => replay.drop_newest(),
         }
         replay.settle();
     }
@@ -226,6 +230,12 @@ impl<P: Runnable> Replay<'_, P> {
             && let Some(message) = self.in_flight(envelope)
         {
             self.take(Action::Deliver(message));
+        }
+    }
+
+    fn drop_newest(&mut self) {
+        if let Some(message) = self.world.network().flights().iter().map(|it| it.id).max() {
+            self.take(Action::Fault(Fault::Drop(message)));
         }
     }
 

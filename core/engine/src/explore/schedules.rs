@@ -13,6 +13,7 @@
 //!
 //! A [`Reduction`] can shrink it further.
 
+mod broadcasts;
 mod calm;
 mod copies;
 mod cuts;
@@ -75,9 +76,12 @@ const NETWORK: usize = 0;
 const REST: usize = 1;
 const FIRST: usize = 2;
 
-/// The last slot of a row is not stored. It is set if the step to this state depends on a guess
-/// about the copies of a message.
+/// The last two slots of a row are not stored. This one is set if the step to this state depends on
+/// a guess about the copies of a message.
 const INEXACT: usize = 32;
+/// If that step is a crash during a [reordered broadcast](broadcasts), this slot has a bit for each
+/// remaining receiver, which is set if it was served.
+const SERVED: usize = 33;
 /// The maximum number of processes in a search.
 pub const MAX_PROCESSES: usize = Packed::<INEXACT>::PROCESSES;
 
@@ -88,7 +92,7 @@ pub(super) const MAX_RECORDS: usize = 128;
 /// An unpacked state, wide enough for the largest supported run. The search stores states in
 /// [packed](Packed) form. A rule that may not apply borrows its row, because a browser copies one
 /// by calling out of WebAssembly.
-type Row = [u32; INEXACT + 1];
+type Row = [u32; SERVED + 1];
 
 /// The choices from which a model is built, apart from the query.
 #[derive(Clone)]
@@ -98,6 +102,8 @@ pub(super) struct Recipe {
     /// Whether the model has only the runs in which nothing fails, with any number of duplicates.
     /// See [`calm`].
     pub(super) is_calm: bool,
+    /// Whether a crash may interrupt a [broadcast](broadcasts) in any order of its receivers.
+    pub(super) has_every_order: bool,
 }
 
 impl Recipe {
@@ -111,7 +117,7 @@ impl Recipe {
             }
         }
         let make_processes = scenario.protocol.with(Make);
-        Self { make_processes, reduction: Reduction::None, is_calm: false }
+        Self { make_processes, reduction: Reduction::None, is_calm: false, has_every_order: false }
     }
 }
 
@@ -125,8 +131,10 @@ pub(super) struct Schedules {
     covered: PropertySet,
     pub(super) copies: Copies,
     timer_rule: timing::TimerRule,
-    /// Whether this pass has left a state unexpanded because of [`MAX_RECORDS`].
+    /// Whether this pass has left a state unexpanded because of a limit such as [`MAX_RECORDS`].
     pub(super) is_truncated: bool,
+    /// Whether [`Recipe::has_every_order`] would have added a step.
+    pub(super) has_omitted_orders: bool,
     /// Whether states have repeated records that stop mattering after the last recovery.
     forgets_repeats: bool,
     initial: Row,
@@ -221,6 +229,7 @@ impl Schedules {
             outcomes,
             last_reader: setup.last_reader(),
             is_truncated: false,
+            has_omitted_orders: false,
             // Tables already merge the states that differ only in such records.
             forgets_repeats: RepeatRule::new(&setup, &query.budget) == RepeatRule::Capped
                 && !matches!(recipe.reduction, Reduction::Tables(_)),

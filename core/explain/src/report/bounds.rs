@@ -257,7 +257,9 @@ fn faults(query: &Query) -> String {
     let (counts, machines) = (budget.to_string(), scenario.setup().machines().len());
     let mut parts = vec![counts.as_str()];
     if budget.crashes > 0 {
+        let has_every_order = query.target().is_ok_and(|target| target.has_every_broadcast_order());
         parts.push(match grain {
+            Grain::Effect if has_every_order => "a process can crash between any two of its actions, and a crash during a broadcast can lose any of its messages",
             Grain::Effect if scenario.setup().broadcast_shift() > 0 => "a process can crash between any two of its actions, and each broadcast begins with a later receiver",
             Grain::Effect => "a process can crash between any two of its actions, but a broadcast has a fixed order",
             Grain::Step => "no crashes while handling an event",

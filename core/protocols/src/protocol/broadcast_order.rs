@@ -21,17 +21,24 @@ impl Setup {
     }
 }
 
-impl<M: Machine> Outbox<M> {
-    /// Rotates each broadcast: the copies of a message that one line of a program sends in a row.
-    pub fn shift_broadcasts(&mut self, setup: &Setup) {
-        let shift = usize::from(setup.broadcast_shift());
-        let broadcasts = self.effects.chunk_by_mut(|one, next| match (one, next) {
-            (Effect::Send { message: one, .. }, Effect::Send { message: next, .. }) => {
+impl<M: MessageInfo + PartialEq, R> Effect<M, R> {
+    /// Returns whether two adjacent effects belong to one broadcast: the copies of a message that one
+    /// line of a program sends in a row.
+    pub fn is_broadcast_with(&self, next: &Self) -> bool {
+        match (self, next) {
+            (Self::Send { message: one, .. }, Self::Send { message: next, .. }) => {
                 one == next && one.line() == next.line()
             }
             _ => false,
-        });
-        for broadcast in broadcasts {
+        }
+    }
+}
+
+impl<M: Machine> Outbox<M> {
+    /// Rotates each broadcast.
+    pub fn shift_broadcasts(&mut self, setup: &Setup) {
+        let shift = usize::from(setup.broadcast_shift());
+        for broadcast in self.effects.chunk_by_mut(Effect::is_broadcast_with) {
             broadcast.rotate_left(shift % broadcast.len());
         }
     }

@@ -128,7 +128,7 @@ impl Schedules {
     /// Returns the obligations that a protocol cannot rely on this step to fulfil.
     pub(super) fn unhelped_by(
         &self,
-        Move { step, is_exact }: Move,
+        Move { step, is_exact, .. }: Move,
         before: &Row,
         after: &Row,
     ) -> Obligations {

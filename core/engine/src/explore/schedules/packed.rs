@@ -8,7 +8,7 @@ use coordinator_protocols::protocol::ProcessSet;
 use rustc_hash::FxBuildHasher;
 
 use super::{
-    EnvironmentStep, FIRST, INEXACT, Obligations, Reduction, Row, ScheduleStep, Schedules,
+    EnvironmentStep, FIRST, INEXACT, Obligations, Reduction, Row, SERVED, ScheduleStep, Schedules,
     Stimulus, node,
 };
 use crate::{
@@ -22,6 +22,8 @@ pub(in crate::explore) struct Move {
     pub(in crate::explore) step: ScheduleStep,
     /// Whether the step counts the copies of every message exactly.
     pub(super) is_exact: bool,
+    /// See [`SERVED`].
+    served: u32,
 }
 
 impl fmt::Display for Move {
@@ -47,12 +49,20 @@ impl<const W: usize> Packed<W> {
     /// Returns the plan that replays a path in the simulator.
     pub(in crate::explore) fn plan(&self, path: &Path<[u32; W], Move>) -> Plan {
         let (mut steps, mut before) = (Vec::new(), &path.initial);
-        for (Move { step, .. }, after) in &path.steps {
+        for (Move { step, served, .. }, after) in &path.steps {
             // A message that is still in flight would make the timeout premature.
             if matches!(step, ScheduleStep::Fire(..)) {
                 steps.extend(self.0.discarded(&unpacked(before)).into_iter().map(Planned::Discard));
             }
             self.0.supply_copy(&unpacked(before), *step, &mut steps);
+            if let ScheduleStep::Fault(Fault::Crash(id)) = without_flush(*step)
+                && let Some(last) = served.checked_ilog2()
+            {
+                for place in 0..=last {
+                    steps.push(Planned::Step(ScheduleStep::Advance(id)));
+                    steps.extend((served >> place & 1 == 0).then_some(Planned::DropNewest));
+                }
+            }
             steps.push(Planned::Step(*step));
             before = after;
         }
@@ -161,7 +171,8 @@ impl<const W: usize> Model for Packed<W> {
 
         self.0.every_successor(row, &mut |step, after| {
             if !left_out.contains(&without_flush(step)) {
-                found(Move { step, is_exact: after[INEXACT] == 0 }, packed(&after));
+                let (is_exact, served) = (after[INEXACT] == 0, after[SERVED]);
+                found(Move { step, is_exact, served }, packed(&after));
             }
         });
     }

@@ -202,6 +202,8 @@ pub(in crate::explore) trait Processes {
     fn ignores(&self, setup: &Setup, id: ProcessId, node: u32, envelope: u32) -> bool;
     /// Returns the processes whose replies a timer of this kind awaits in this state.
     fn awaits(&self, setup: &Setup, id: ProcessId, node: u32, kind: u8) -> ProcessSet;
+    /// Returns the remaining receivers of the broadcast that a state sends next, in order.
+    fn broadcast(&self, node: u32) -> Vec<ProcessId>;
     /// Returns the state with this id.
     fn node(&self, number: u32) -> NodeView;
     /// Returns the sender and receiver of a message, or `None` if its id is unassigned.

@@ -321,6 +321,16 @@ impl<P: Runnable> Processes for ProcessesOf<P> {
         running.map_or(ProcessSet::EMPTY, |running| running.awaits(setup, id, kind))
     }
 
+    fn broadcast(&self, node: u32) -> Vec<ProcessId> {
+        let node = &self.nodes.value(node).node;
+        let effects = node.running.iter().flat_map(|running| &running.queue);
+        let receivers = effects.map_while(|effect| match effect {
+            Effect::Send { to, .. } if node.next_effect()?.is_broadcast_with(effect) => Some(*to),
+            _ => None,
+        });
+        receivers.collect()
+    }
+
     fn node(&self, number: u32) -> NodeView {
         let local @ Local { node, .. } = self.nodes.value(number);
         let running = node.running.as_ref();

@@ -110,6 +110,7 @@ impl Schedules {
     fn advance(&mut self, state: Row, id: ProcessId, found: Found<'_>) {
         let after = self.reacted(state, id, Stimulus::Advance, None, EnvironmentStep::None);
         found(ScheduleStep::Advance(id), self.settled(after));
+        self.crash_out_of_order(&state, id, found);
     }
 
     /// Calls `remove` with each way to take a copy of a message out of the network: a counted one,
@@ -236,7 +237,7 @@ impl Schedules {
         }
     }
 
-    fn crash(&mut self, state: &Row, id: ProcessId, found: Found<'_>) {
+    pub(super) fn crash(&mut self, state: &Row, id: ProcessId, found: Found<'_>) {
         let machine = self.machine(id);
         if self.rest(state).left.crashes == 0 || self.last_reader == Some(id) {
             return;

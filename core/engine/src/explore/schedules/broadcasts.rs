@@ -1,0 +1,65 @@
+//! Lets a crash interrupt a broadcast that serves its receivers in another order.
+//!
+//! The network may reorder a complete broadcast anyway, so the order matters only through the
+//! receivers that a crash leaves out. A process always sends in the same order. Another order is
+//! therefore replayed by sending up to the last informed receiver, and dropping the other messages.
+//! Such a run looks as if it had more faults, so a search first tries without these crashes.
+
+use coordinator_protocols::protocol::ProcessId;
+
+use super::{
+    NETWORK, Row, SERVED, Schedules, Stimulus, environment::EnvironmentStep, node,
+    successors::Found,
+};
+use crate::explore::Grain;
+
+/// The most receivers whose subsets are enumerated.
+const MAX_RECEIVERS: usize = 16;
+
+impl Schedules {
+    /// Enumerates the crashes of a process that skips its next receiver, and serves some later ones.
+    /// Those that serve the next receiver follow from the state after that message.
+    pub(super) fn crash_out_of_order(&mut self, state: &Row, id: ProcessId, found: Found<'_>) {
+        if !self.target.has_every_broadcast_order()
+            || self.query.grain == Grain::Step
+            || self.rest(state).left.crashes == 0
+        {
+            return;
+        }
+
+        let receivers = self.transitions.processes.borrow().broadcast(node(state, id));
+        if !self.recipe.has_every_order {
+            self.has_omitted_orders |= receivers.len() > 1;
+            return;
+        }
+        if receivers.len() > MAX_RECEIVERS {
+            self.is_truncated = true;
+            return;
+        }
+
+        // A message to the sender's own machine cannot be dropped.
+        let is_local = |(_, to): &(u32, &ProcessId)| self.setup.share_host(id, **to);
+        let local: u32 = (0..).zip(&receivers).filter(is_local).map(|(place, _)| 1 << place).sum();
+
+        for served in (2..1_u32 << receivers.len()).step_by(2) {
+            let sent = (2 << served.ilog2()) - 1;
+            if sent & !served & local == 0 {
+                let after = self.after_serving(*state, id, served);
+                self.crash(&after, id, found);
+            }
+        }
+    }
+
+    /// Returns the state after a broadcast has reached the receivers whose bits are set.
+    fn after_serving(&mut self, mut state: Row, id: ProcessId, served: u32) -> Row {
+        for place in 0..=served.ilog2() {
+            let network = state[NETWORK];
+            state = self.reacted(state, id, Stimulus::Advance, None, EnvironmentStep::None);
+            if served >> place & 1 == 0 {
+                state[NETWORK] = network;
+            }
+        }
+        state[SERVED] = served;
+        state
+    }
+}
