@@ -23,7 +23,7 @@ use crate::{
 };
 
 /// The maximum number of searches for one task. The smaller ones come first.
-const MAX_SEARCHES: usize = 64;
+const MAX_SEARCHES: usize = 96;
 /// The state limit of each search, which a browser reaches in a few seconds.
 const MAX_STATES: u32 = 300_000;
 /// The maximum number of times that a search is repeated because the grader has failed its run.
@@ -66,8 +66,16 @@ impl KeySearch {
         let mut variants = vec![(false, Timing::Synchronous), (all_votes, timing)];
         variants.dedup();
 
+        let mut budgets = budgets(task, fault_limit(&goal).min(MAX_FAULTS));
+        // A search for blocking needs every state, and repairs can multiply them beyond its limit.
+        if relaxed(&goal, &start).is_some_and(|goal| goal.is_about_blocking()) {
+            let both = |budget| [Budget { recoveries: 0, heals: 0, ..budget }, budget];
+            budgets = budgets.into_iter().flat_map(both).collect();
+            budgets.dedup();
+        }
+
         let mut waiting = Vec::new();
-        for budget in budgets(task, fault_limit(&goal).min(MAX_FAULTS)) {
+        for budget in budgets {
             for &(all_votes, timing) in &variants {
                 waiting.extend(goals.iter().map(|goal| SearchSettings {
                     budget: Budget { all_votes, ..budget },
@@ -110,7 +118,8 @@ impl KeySearch {
 
                 self.outcome = Outcome::NotFound;
                 // The next run of the same search has its last fault at another point.
-                if found.is_some() && settings.budget.has_faults() && settings.skip < MAX_REPEATS {
+                let has_next = found.is_some_and(|run| !reorders_broadcast(&run, &settings.budget));
+                if has_next && settings.budget.has_faults() && settings.skip < MAX_REPEATS {
                     self.waiting.push_front(SearchSettings { skip: settings.skip + 1, ..settings });
                 }
             }
@@ -153,6 +162,13 @@ impl TaskLink {
     fn allows(&self, action: &str) -> bool {
         self.may.is_empty() || self.may.iter().any(|id| id == action)
     }
+}
+
+/// Returns whether a run loses messages beyond its budget, to imitate another order of a broadcast.
+/// The grader counts those losses, so a later budget is the better place to look.
+fn reorders_broadcast(run: &Scenario, budget: &Budget) -> bool {
+    let losses = run.interventions.iter().filter(|it| it.fault.kind() == FaultKind::Drop);
+    losses.count() > budget.losses.into()
 }
 
 /// Returns the conditions that must all hold.

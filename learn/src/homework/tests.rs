@@ -49,6 +49,7 @@ fn the_key_reaches_the_goal() {
     let small = "protocol: 2pc\nparticipants: 2";
     for (run, goal, faults) in [
         ("2pc-commit", "blocked(p1) and faults <= 1", 1),
+        ("2pc-commit", "blocked(p1) and decided(commit) by p2 and faults <= 1", 1),
         (small, "in_doubt(p1) and 2 > faults", 1),
         ("protocol: 2pc\nparticipants: 1", "down(C, p1) and faults <= 2", 2),
         (small, "decided(abort) by p1 and faults = 0", 0),
