@@ -28,6 +28,8 @@ pub(super) struct NodeTransitions {
     pub(super) reached: Reached,
     /// The states that this search has met. Shared processes may know many more.
     nodes: Vec<Option<Box<NodeView>>>,
+    /// The bytes that the facts in their statuses have allocated.
+    fact_bytes: usize,
     /// The sender and receiver of each message.
     ends: Vec<(ProcessId, ProcessId)>,
     happenings: Interner<Vec<Event>>,
@@ -43,6 +45,7 @@ impl NodeTransitions {
             processes,
             reached: Reached::new(),
             nodes: Vec::new(),
+            fact_bytes: 0,
             ends: Vec::new(),
             happenings: Interner::starting_with(Vec::new()),
             memo: Memo::new(),
@@ -64,7 +67,11 @@ impl NodeTransitions {
         if place >= self.nodes.len() {
             self.nodes.resize_with(place + 1, || None);
         }
-        self.nodes[place].get_or_insert_with(|| Box::new(self.processes.borrow().node(node)));
+        self.nodes[place].get_or_insert_with(|| {
+            let view = self.processes.borrow().node(node);
+            self.fact_bytes += heap::of(&view.status.facts);
+            Box::new(view)
+        });
         node
     }
 
@@ -160,7 +167,11 @@ impl NodeTransitions {
         // The heap allocations of nodes and changes are estimated to double their size.
         let nodes = self.nodes.len() * size_of::<NodeView>();
         let changes = self.changes.capacity() * size_of::<Change>();
+        // The processes hold a second copy of the facts, and a state with many facts has about as
+        // much in small allocations of its own.
+        let facts = 3 * self.fact_bytes as u64;
         self.processes.borrow().bytes()
+            + facts
             + 2 * (nodes + changes) as u64
             + self.happenings.bytes()
             + self.memo.bytes()
