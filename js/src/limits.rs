@@ -280,6 +280,7 @@ pub(crate) fn job(
         .votes
         .as_ref()
         .map_or(is_protocol || is_full_check, |votes| matches!(votes, Votes::All));
+    let has_size = asked.participants.is_some();
     let judges_script = asked.script.is_some();
     let options =
         Participants { script: asked.script, count: asked.participants, votes: asked.votes };
@@ -304,7 +305,8 @@ pub(crate) fn job(
             bytes: u64::from(memory) << 20,
         });
     if is_full_check {
-        return Ok(JobBuilder::full(query));
+        let job = JobBuilder::full(query);
+        return Ok(if has_size { job.given_size() } else { job });
     }
 
     let timing = query.timing;

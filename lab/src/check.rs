@@ -238,6 +238,7 @@ impl Checker<'_> {
         }
 
         for line in &protocol.steps {
+            design.numbered |= if line.steps == u64::MAX { 0 } else { line.steps };
             match line.clause {
                 StepClause::Independent => design.independent.push(line.steps),
                 StepClause::ReadOnly => design.read_only |= line.steps,

@@ -18,6 +18,8 @@ pub(crate) struct Design {
     pub(crate) independent: Vec<u64>,
     pub(crate) read_only: u64,
     pub(crate) retriable: u64,
+    /// The steps that some line names by their numbers, rather than as `all`.
+    pub(crate) numbered: u64,
     pub(crate) last_resource: Option<(Span, Expression)>,
 }
 
@@ -34,6 +36,11 @@ impl Program {
     /// Returns the steps that are declared `retriable`. Bit `n` stands for step `n`.
     pub const fn retriable_steps(&self) -> u64 {
         self.design.retriable
+    }
+
+    /// Returns the steps that `steps` names by their numbers. Bit `n` stands for step `n`.
+    pub const fn numbered_steps(&self) -> u64 {
+        self.design.numbered
     }
 
     /// Returns whether one `independent` line lists both steps, so that they may be compensated in

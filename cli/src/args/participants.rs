@@ -22,6 +22,7 @@ pub(crate) struct Participants {
     ///
     /// A protocol has 3 by default, and a new --script 1. The flag removes the last participants of a run, or adds participants that vote
     /// YES. The faults of a library run or a link keep their moments; those of a file are read as written.
+    /// Without the flag, the full check also tries your own program with more.
     #[arg(long = "participants", value_name = "N")]
     #[arg(help_heading = heading::SCENARIO)]
     #[arg(value_parser = numbers::participants())]
@@ -37,6 +38,11 @@ impl Participants {
     /// Returns whether either flag sets the number of participants.
     pub(crate) const fn is_given(&self) -> bool {
         self.count.is_some() || self.votes.is_some()
+    }
+
+    /// Returns whether `--participants` is given.
+    pub(crate) const fn has_count(&self) -> bool {
+        self.count.is_some()
     }
 
     /// Returns whether every combination of votes is requested, or `None` without `--votes`.

@@ -157,7 +157,8 @@ impl Settings {
     /// Returns the job that answers a query with these flags.
     pub(crate) fn job(&self, query: &Query) -> JobBuilder {
         if self.is_full_check() {
-            return JobBuilder::full(query.clone());
+            let job = JobBuilder::full(query.clone());
+            return if self.schedules.participants.has_count() { job.given_size() } else { job };
         }
 
         let mut job = JobBuilder::from(query.clone());

@@ -42,6 +42,7 @@ pub use environment::{Environment, Latency, MOST_TIMES_SLOWER, Slow};
 pub use file::FileError;
 pub use library::{Entry, FIRST, LIBRARY, entry, entry_of, find, first_run, origin_of};
 pub use link::{Link, LinkError, View};
+pub(crate) use link_format::DEFAULT_PARTICIPANTS;
 pub use notes::{
     InvalidNotes, MAX_NOTE, MAX_NOTES, MAX_NOTES_BYTES, MAX_TITLE, Note, Notes, title,
 };

@@ -23,10 +23,13 @@ const MAX_ROWS: usize = 100_000;
 const MAX_BYTES: usize = 128 << 20;
 /// The maximum number of rows that only speculation has needed.
 const MAX_SPECULATIVE_ROWS: usize = 30_000;
+/// The maximum number of rows that random runs add.
+const MAX_SAMPLED_ROWS: usize = 20_000;
 
 /// A [`Table`] that a [`Program`](coordinator_engine::program::Program) can share.
 pub(super) struct Shared(Mutex<Table>);
 
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(super) struct Table {
     pub(super) transport: Box<dyn Transport>,
     /// The exchanges, oldest first. The index of a row is the `id` of its request.
@@ -51,6 +54,9 @@ pub(super) struct Table {
     /// The rows that no verdict depends on, and whether new rows are of that kind.
     aside: BTreeSet<usize>,
     is_aside: bool,
+    /// The number of rows that random runs have added, and whether new rows are of that kind.
+    sampled: usize,
+    is_sampling: bool,
     pub(super) growth: Growth,
     /// Whether a growing variable is tolerated, because the current work ends even so.
     pub(super) allows_growth: bool,
@@ -76,6 +82,8 @@ impl Shared {
             speculative: BTreeSet::new(),
             aside: BTreeSet::new(),
             is_aside: false,
+            sampled: 0,
+            is_sampling: false,
             growth: Growth::default(),
             allows_growth: false,
             speculative_growth: Growth::default(),
@@ -120,8 +128,13 @@ impl Table {
 
         let is_full = self.rows.len() >= MAX_ROWS || self.bytes > MAX_BYTES;
         if self.speculation.is_some() {
-            let is_spent = self.speculative.len() >= MAX_SPECULATIVE_ROWS;
-            if is_full || is_spent || self.speculative_growth.exceeded().is_some() {
+            let is_spent = if self.is_sampling {
+                self.sampled >= MAX_SAMPLED_ROWS
+            } else {
+                self.speculative.len() >= MAX_SPECULATIVE_ROWS
+                    || self.speculative_growth.exceeded().is_some()
+            };
+            if is_full || is_spent {
                 return None;
             }
         } else if is_full {
@@ -146,6 +159,7 @@ impl Table {
 
         if self.speculation.is_some() {
             self.speculative.insert(row);
+            self.sampled += usize::from(self.is_sampling);
             self.aside.extend(self.is_aside.then_some(row));
             self.speculative_growth.observe(request, &reply);
         } else {
@@ -231,6 +245,13 @@ impl Replies for Shared {
         let outer = replace(&mut self.lock().is_aside, true);
         let is_complete = self.speculate(work);
         self.lock().is_aside = outer;
+        is_complete
+    }
+
+    fn sample(&self, work: &mut dyn FnMut()) -> bool {
+        self.lock().is_sampling = true;
+        let is_complete = self.speculate(work);
+        self.lock().is_sampling = false;
         is_complete
     }
 

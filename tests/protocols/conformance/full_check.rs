@@ -1,5 +1,7 @@
 //! The full check, on the protocols in `tests/protocols/full_check` and on the built-in mistakes.
 
+mod last_searches;
+
 use std::{fs, path::PathBuf};
 
 use coordinator_checker::CheckVerdict;
@@ -14,9 +16,6 @@ use coordinator_explain::{
 };
 use coordinator_protocols::protocol::{Assumption, WorkOutcome};
 use coordinator_tests::{draft, library};
-
-/// The one bug that needs more participants than the default.
-const FOURTH_STEP: &str = "bugs/fourth-step-logged-lazily.lab";
 
 fn folder() -> PathBuf {
     [env!("CARGO_MANIFEST_DIR"), "protocols/full_check"].iter().collect()
@@ -56,7 +55,7 @@ fn note(report: &JobReport, kind: NoteKind) -> Option<&str> {
 #[ignore = "long: `cargo xtask test --all` runs it"]
 fn every_planted_bug_fails() {
     for file in [lab_files("bugs"), lab_files("trusted")].concat() {
-        let (verdict, report) = check(&file, if file == FOURTH_STEP { 4 } else { 3 });
+        let (verdict, report) = check(&file, 3);
         assert_eq!(verdict, CheckVerdict::Fail, "{file}: {}", report.check.search.sentence);
     }
 }
@@ -71,7 +70,7 @@ fn every_correct_protocol_passes() {
     }
 }
 
-/// Dropping the search at a bug's place would let that bug pass. Place 1 only tests whether a program
+/// Dropping the search at a bug's place would leave that bug to the last searches. Place 1 only tests whether a program
 /// has a small case. The proof at the given size is needed by a Python program, in the terminal's tests.
 #[test]
 #[ignore = "long: `cargo xtask test --all` runs it"]
@@ -86,10 +85,10 @@ fn each_search_finds_a_bug_that_the_others_miss() {
         ("duplicate-request-disarms-timer", 8),
         ("decentralised-early-timeout-stalls", 9),
         ("pc-restart-asks-once", 10),
-        ("linear-restart-forgets-previous", 12),
     ] {
         let job = Job::check(scenario(&format!("bugs/{name}.lab"), 3)).max_states(500_000);
-        let searches = job.start().unwrap().planned_searches();
+        let mut searches = job.given_size().start().unwrap().planned_searches();
+        searches.retain(|it| it.random_runs().is_none() && it.query.budget.work_failures < 8);
         let fails = |place: &usize| searches[*place].run(|_| true).unwrap().has_failed();
         assert_eq!((0..searches.len()).filter(fails).collect::<Vec<_>>(), [place], "{name}");
     }

@@ -66,5 +66,5 @@ fn smaller(check: &FullCheck) -> Option<Box<FullCheck>> {
     let limits = check.query.limits();
     let query = Query { scenario: draft.build().ok()?, ..check.query.clone() }
         .with_limits(Limits { states: limits.states.min(STATES), ..limits });
-    FullCheck::new(&query, check.assumptions.clone()).ok().map(Box::new)
+    FullCheck::new(&query, check.assumptions.clone(), true).ok().map(Box::new)
 }

@@ -25,8 +25,8 @@ use super::{
 };
 use crate::{
     analysis::verdict::{BlindSpots, RUNS},
-    program::Reached,
-    scenario::Scenario,
+    program::{Program, Reached},
+    scenario::{DEFAULT_PARTICIPANTS, Scenario},
 };
 pub use failure::Failure;
 pub use failure::Source;
@@ -45,12 +45,16 @@ pub struct FullCheck {
     pub assumptions: Vec<Assumption>,
     /// Whether the protocol can be checked with fewer participants than were given.
     has_small_case: bool,
+    /// Whether a program may also be checked with more participants, because nobody chose its size.
+    has_larger_cases: bool,
     /// The searches that have no result yet.
     waiting: VecDeque<PlannedSearch>,
     /// The first of them, once it has begun.
     running: Option<RunningSearch>,
     /// The searches that found no violation, before any did.
     pub finished: Vec<FinishedSearch>,
+    /// The random runs that found no violation.
+    pub samples: Vec<PlannedSearch>,
     /// The first violation, once there is one.
     pub failure: Option<Failure>,
     /// The assumption under which the failure would not occur, until another violation shows that
@@ -67,11 +71,27 @@ pub struct FullCheck {
 }
 
 impl FullCheck {
-    /// Starts the check of a query that allows no faults.
-    pub fn new(query: &Query, assumptions: Vec<Assumption>) -> Result<Self, QueryError> {
+    /// Starts the check of a query that allows no faults. Unless it `keeps_size`, a program of the
+    /// default size is also checked with more participants.
+    pub fn new(
+        query: &Query,
+        assumptions: Vec<Assumption>,
+        keeps_size: bool,
+    ) -> Result<Self, QueryError> {
         if query.skip > 0 {
             return Err(QueryError::SkipInFullCheck);
         }
+
+        let mut query = query.clone();
+        let has_larger_cases = !keeps_size
+            && query.budget.all_votes
+            && query.scenario.votes.len() == usize::from(DEFAULT_PARTICIPANTS)
+            && query.scenario.program.as_ref().is_some_and(|it| it.is_lab() || it.is_external());
+        if has_larger_cases && !is_run(&query.scenario) {
+            query.scenario = cases::with_named_steps(&query.scenario);
+        }
+        let query = &query;
+
         // Creating the search validates the query.
         Strategy::new(query, Target::Violated)?;
 
@@ -80,9 +100,11 @@ impl FullCheck {
             query: query.clone(),
             assumptions,
             has_small_case: size(Size::Small) < size(Size::Given),
+            has_larger_cases,
             waiting: VecDeque::new(),
             running: None,
             finished: Vec::new(),
+            samples: Vec::new(),
             failure: Failure::of_replay(query).filter(|_| !query.has_missing_reply()),
             suggestion: None,
             larger_case: None,
@@ -180,15 +202,27 @@ impl FullCheck {
         self.progress = together(&self.progress, search.progress);
 
         let PlannedSearch { row, ref query, is_required, .. } = search.planned;
+        let is_random = search.planned.random_runs().is_some();
         match search.result {
+            QueryResult::None if row.is_trial() => {}
+            _ if row.is_trial() => {
+                let size = query.scenario.votes.len();
+                self.waiting.retain(|it| it.query.scenario.votes.len() < size);
+            }
             QueryResult::Found(run) => {
                 // A search that tests a suggestion has its timing, but the run needs no assumption.
                 let mut query = query.clone();
                 query.trusts_timer_lengths &=
                     self.assumptions.contains(&Assumption::ReliableNetwork);
-                self.found(row, Failure { query, run, source: Source::Search });
+                let mut failure = Failure { query, run, source: Source::Search };
+                if is_random {
+                    failure.shrink();
+                }
+                self.found(row, failure);
             }
             _ if self.failure.is_some() || row == plan::SMALL_CASE => {}
+            QueryResult::None if is_random => self.samples.push(search.planned),
+            _ if is_random => {}
             QueryResult::Limit(_) if is_required && row.is_proof() => {
                 let bounded = self.searches([row.without_proof()]).into_iter();
                 let same_case = bounded.filter(|it| it.query.scenario == query.scenario);
@@ -247,7 +281,7 @@ impl FullCheck {
     fn after_failure(&self, failed: Row) -> VecDeque<PlannedSearch> {
         let tests_suggestion = self.suggestion == Some(Assumption::ReliableNetwork);
         let mut rows = Vec::new();
-        for row in self.waiting_rows() {
+        for row in self.waiting_rows().into_iter().filter(|row| !row.is_speculative()) {
             let is_simple =
                 row.size != Size::Given && (!row.disturbs_network() || row.faults.cuts > 0);
             if failed.is_proof() && is_simple {
@@ -255,6 +289,12 @@ impl FullCheck {
             } else if tests_suggestion {
                 rows.extend(row.assuming(Assumption::ReliableNetwork));
             }
+        }
+        if tests_suggestion
+            && self.assumptions.is_empty()
+            && plan::rows(&self.query.scenario).contains(&plan::GIVEN_ELECTIONS)
+        {
+            rows.push(plan::GIVEN_ELECTIONS);
         }
         if tests_suggestion && !self.query.scenario.is_built_in() {
             rows.extend(plan::DUPLICATES);
@@ -295,16 +335,48 @@ impl FullCheck {
         let is_users_saga =
             scenario.capabilities().has_source() && scenario.info().family == ProtocolFamily::Saga;
 
+        let is_reliable = self.assumptions.contains(&Assumption::ReliableNetwork);
+        let assuming =
+            |row| self.assumptions.iter().try_fold(row, |row: Row, it| row.assuming(*it));
+
         let rows = plan::rows(scenario).into_iter();
         let rows = rows.filter(|row| row.script.is_none() || !scenario.has_own_script());
+        let rows = rows.filter(|row| is_reliable || *row != plan::GIVEN_ELECTIONS);
         let rows = rows.filter_map(|row| {
-            let row = self.assumptions.iter().try_fold(row, |row, it| row.assuming(*it))?;
+            let row = assuming(row)?;
             let row = if row.is_proof() && !can_prove { row.without_proof() } else { row };
             Some(if is_users_saga { row.with_work_failure() } else { row })
         });
-        let has_only_crashes =
-            self.assumptions == [Assumption::ReliableNetwork] && !scenario.is_built_in();
-        rows.chain(plan::ON_RELIABLE_NETWORK.into_iter().filter(|_| has_only_crashes)).collect()
+
+        let mut rows: Vec<Row> = rows.collect();
+        if self.assumptions == [Assumption::ReliableNetwork] && !scenario.is_built_in() {
+            rows.extend(plan::ON_RELIABLE_NETWORK);
+            rows.extend(plan::mixed_orders(
+                scenario.program.as_ref().map_or(0, Program::message_types),
+            ));
+        }
+        rows.extend(plan::samples(scenario).iter().copied().filter_map(assuming));
+        self.with_trials(rows)
+    }
+
+    /// Precedes the first row of each larger case with its trial, or removes those rows if the size
+    /// was chosen.
+    fn with_trials(&self, rows: Vec<Row>) -> Vec<Row> {
+        let mut kept = Vec::new();
+        for row in rows {
+            if let Size::AtLeast(size) = row.size
+                && size > self.query.scenario.votes.len()
+            {
+                if !self.has_larger_cases {
+                    continue;
+                }
+                if !kept.contains(&plan::trial(size)) {
+                    kept.push(plan::trial(size));
+                }
+            }
+            kept.push(row);
+        }
+        kept
     }
 
     /// Returns the searches of these rows, in order.
@@ -317,7 +389,8 @@ impl FullCheck {
                 let search = self.search(row, case);
                 // Without a small case, two rows can be the same search.
                 let is_same = |known: &PlannedSearch| {
-                    known.query.clone().with_limits(search.query.limits()) == search.query
+                    known.random_runs().is_some() == search.random_runs().is_some()
+                        && known.query.clone().with_limits(search.query.limits()) == search.query
                 };
                 if !searches.iter().any(is_same) {
                     searches.push_back(search);
@@ -332,6 +405,7 @@ impl FullCheck {
         let is_large = row.size == Size::Small && case.votes.len() > FEWEST;
         let best_effort = match row.effort {
             Effort::Best(states) => Some(states),
+            Effort::Random(_) => Some(u32::MAX),
             Effort::RequiredIfSmall if is_large => Some(plan::WITHOUT_SMALL_CASE),
             Effort::Required | Effort::RequiredIfSmall => None,
         };
@@ -344,7 +418,7 @@ impl FullCheck {
         let work = required.min(best_effort.unwrap_or(u32::MAX));
 
         let case = cases::with_script(case, row.script).with_read_back();
-        let case = cases::with_broadcast_shift(case, row.broadcast_shift);
+        let case = cases::with_broadcast_shift(case, row);
         let all_votes = budget.all_votes && (row == plan::VOTES || !cases::ignores_votes(&case));
         let refused = row.has_refusal.then(|| with_refusals(&case, 1)).flatten();
         let is_reliable = self

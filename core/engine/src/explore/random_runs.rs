@@ -10,18 +10,19 @@ mod walker;
 use alloc::{boxed::Box, vec::Vec};
 
 use coordinator_checker::Model;
-use coordinator_protocols::num::bounded;
+use coordinator_protocols::{num::bounded, protocol::WorkOutcome};
 
 use super::{
     Query, QueryError, QueryLimit, QueryResult, ScheduleStep, Target, Witness,
-    schedules::{MAX_COPIES, Packed, Recipe, Schedules},
+    schedules::{MAX_COPIES, Offer, Packed, Recipe, Schedules},
     votes::{EveryVote, voted_queries},
 };
 use crate::simulate::Random;
 use archive::Archive;
 use walker::{Ending, Walk, Walker};
 
-/// The size at which the caches of the model and the archive are discarded.
+/// The size at which the caches of the model and the archive are discarded, unless the query allows
+/// less than twice as much.
 const MAX_BYTES: u64 = 96 << 20;
 
 /// A fixed number of random runs. A result of [`QueryResult::None`] is not a proof.
@@ -32,6 +33,8 @@ pub struct RandomRuns {
     waiting: Vec<(Query, u32)>,
     model: Option<(Packed<32>, Archive)>,
     seed: u32,
+    /// Whether the runs are a [sample](Self::sample).
+    is_sample: bool,
     /// The number of steps taken so far.
     pub steps: u64,
 }
@@ -40,6 +43,17 @@ impl RandomRuns {
     /// Prepares the runs. Half of them have only YES votes, because most of a protocol runs only
     /// then.
     pub fn new(query: &Query, runs: u32) -> Result<Self, QueryError> {
+        Self::prepare(query, runs, false)
+    }
+
+    /// Prepares runs that stay cheap with many participants. At most one vote differs from YES,
+    /// because each combination needs its own model. Each run has only one partition to choose,
+    /// because one of many would nearly always occur in the first steps.
+    pub(super) fn sample(query: &Query, runs: u32) -> Result<Self, QueryError> {
+        Self::prepare(query, runs, true)
+    }
+
+    fn prepare(query: &Query, runs: u32, is_sample: bool) -> Result<Self, QueryError> {
         let target = query.target()?;
         if query.budget.unbounded || query.symmetry || query.skip > 0 {
             let why = "random runs need a fault budget, and support neither symmetry nor skipping";
@@ -49,7 +63,11 @@ impl RandomRuns {
         // Creating the search validates the query.
         EveryVote::new(query, target.clone(), Recipe::exact(&query.scenario))?;
 
-        let queries = voted_queries(query, &target, false)?;
+        let mut queries = voted_queries(query, &target, false)?;
+        if is_sample && query.budget.all_votes {
+            let differs = |vote: &&WorkOutcome| **vote != WorkOutcome::Done;
+            queries.retain(|it| it.scenario.votes.iter().filter(differs).count() <= 1);
+        }
         let others = bounded::<u32>(queries.len()) - 1;
         if runs <= others {
             return Err(QueryError::TooFewRuns(others + 1));
@@ -59,7 +77,12 @@ impl RandomRuns {
         let counts = [runs - share * others].into_iter().chain(core::iter::repeat(share));
         let mut waiting: Vec<_> = queries.into_iter().zip(counts).collect();
         waiting.reverse();
-        Ok(Self { target, waiting, model: None, seed: 0, steps: 0 })
+        Ok(Self { target, waiting, model: None, seed: 0, is_sample, steps: 0 })
+    }
+
+    /// Returns the memory in use, in bytes.
+    pub(super) fn bytes(&self) -> u64 {
+        self.model.as_ref().map_or(0, |(model, archive)| model.bytes() + archive.bytes())
     }
 
     /// Takes about this number of steps.
@@ -79,8 +102,10 @@ impl RandomRuns {
             }
 
             if runs > 1 {
-                self.model =
-                    (model.bytes() + archive.bytes() < MAX_BYTES).then_some((model, archive));
+                self.model = Some((model, archive));
+                if self.bytes() >= MAX_BYTES.min(query.limits().bytes / 2) {
+                    self.model = None;
+                }
                 self.waiting.push((query, runs - 1));
             }
         }
@@ -100,7 +125,8 @@ impl RandomRuns {
         let start = archive.pick(&mut random);
         walker.walk.steps = archive.steps_to(start);
         let known = walker.walk.steps.len();
-        walker.wander(&mut random);
+        let offer = if self.is_sample { Offer::OneCut(self.seed) } else { Offer::All };
+        walker.wander(&mut random, offer);
 
         archive.add(walker.model, start, &walker.walk.steps[known..]);
         let steps: Vec<_> = walker.walk.steps.iter().map(|(it, _)| it.step).collect();

@@ -69,6 +69,7 @@ pub(super) use protocol_processes::ProcessesOf;
 pub(super) use reduced::Reduction;
 use repeated_records::RepeatRule;
 use searched::Searched;
+pub(super) use successors::Offer;
 use symmetry::Symmetry;
 
 /// The slot of the network in a row. The network and environment precede the processes.
@@ -150,6 +151,7 @@ pub(super) struct Schedules {
     outcomes: WorkOutcomes,
     /// Every cut that the budget allows.
     cuts: Vec<cuts::Cut>,
+    pub(super) offer: Offer,
     /// Faults that are left out, each with the state of its process.
     left_out: Vec<(ScheduleStep, u32)>,
     /// A buffer for the successors of a state, which avoids allocations for each one.
@@ -242,6 +244,7 @@ impl Schedules {
             timer_rule,
             machines: setup.ids().map(|id| setup.on_host_of(id)).collect(),
             cuts: cuts::possible(&setup, &query.budget),
+            offer: Offer::All,
             covered: target.covered(&target.monitor(&query.scenario, &setup)),
             copies: Copies::capped(if timer_rule == timing::TimerRule::Due {
                 MAX_COPIES

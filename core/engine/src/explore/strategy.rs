@@ -26,7 +26,7 @@ use super::{
 };
 use crate::{
     analysis::verdict::{BlindSpots, PropertySet, RUNS},
-    program::{Program, Reached},
+    program::{Program, Reached, wire::Replies},
 };
 
 /// The number of states after which the exact search gives way to a reduced one.
@@ -365,12 +365,25 @@ fn is_external(query: &Query) -> bool {
 
 /// Runs work that gives a program inputs that no run delivers. Returns `None` if the program
 /// withheld a reply.
-fn speculate<T>(query: &Query, mut work: impl FnMut() -> T) -> Option<T> {
+pub(super) fn speculate<T>(query: &Query, work: impl FnMut() -> T) -> Option<T> {
+    within_limit(query, |replies, work| replies.speculate(work), work)
+}
+
+/// Like [`speculate`], within the limit on the replies to random runs.
+pub(super) fn sample<T>(query: &Query, work: impl FnMut() -> T) -> Option<T> {
+    within_limit(query, |replies, work| replies.sample(work), work)
+}
+
+fn within_limit<T>(
+    query: &Query,
+    limited: fn(&dyn Replies, &mut dyn FnMut()) -> bool,
+    mut work: impl FnMut() -> T,
+) -> Option<T> {
     let Some(external) = query.scenario.program.as_ref().and_then(Program::external) else {
         return Some(work());
     };
     let mut result = None;
-    let is_valid = external.replies.speculate(&mut || result = Some(work()));
+    let is_valid = limited(&*external.replies, &mut || result = Some(work()));
     if is_valid { result } else { None }
 }
 

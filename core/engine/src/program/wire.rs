@@ -55,6 +55,12 @@ pub trait Replies: Send + Sync {
     /// `work` must then be discarded.
     fn speculate(&self, work: &mut dyn FnMut()) -> bool;
 
+    /// Like [`Self::speculate`], for random runs. They have a limit of their own, because the tables
+    /// of earlier searches may have spent the other.
+    fn sample(&self, work: &mut dyn FnMut()) -> bool {
+        self.speculate(work)
+    }
+
     /// Like [`Self::speculate`], for work that no verdict depends on. Its replies need no
     /// determinism check.
     fn speculate_aside(&self, work: &mut dyn FnMut()) -> bool {

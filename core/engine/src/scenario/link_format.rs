@@ -16,7 +16,7 @@ use super::{
 use crate::program::Program;
 
 /// The default number of participants.
-pub(super) const DEFAULT_PARTICIPANTS: u8 = 3;
+pub(crate) const DEFAULT_PARTICIPANTS: u8 = 3;
 /// The default protocol.
 const DEFAULT_PROTOCOL: &str = "2pc";
 

@@ -24,11 +24,13 @@ use super::Job;
 /// other than a violation selects a single search instead, which has only the faults that are set.
 #[derive(Clone, Debug)]
 #[must_use]
+#[expect(clippy::struct_excessive_bools, reason = "the settings are independent")]
 pub struct JobBuilder {
     pub(super) query: Query,
     assumptions: Vec<Assumption>,
     /// Whether the full check keeps the scenario's votes, as a single search does by default.
     pub(super) keeps_votes: bool,
+    keeps_size: bool,
     has_table: bool,
     trusts_timers: bool,
 }
@@ -40,6 +42,7 @@ impl From<Query> for JobBuilder {
             query,
             assumptions: Vec::new(),
             keeps_votes: false,
+            keeps_size: false,
             has_table: true,
             trusts_timers: false,
         }
@@ -147,6 +150,13 @@ impl JobBuilder {
         self
     }
 
+    /// Searches no more than the scenario's participants. The full check otherwise also tries a
+    /// program that has the default of three with more.
+    pub const fn given_size(mut self) -> Self {
+        self.keeps_size = true;
+        self
+    }
+
     /// Limits the states of each search.
     pub const fn max_states(mut self, states: u32) -> Self {
         self.query.settings.states = Some(states);
@@ -190,7 +200,7 @@ impl JobBuilder {
                 .with_budget(Budget { all_votes: !self.keeps_votes, ..Budget::NONE })
                 .with_timing(Timing::Synchronous)
                 .with_goal(Goal::Violated);
-            return Job::of_full_check(FullCheck::new(&query, assumptions)?);
+            return Job::of_full_check(FullCheck::new(&query, assumptions, self.keeps_size)?);
         }
 
         let is_reliable = assumptions.contains(&Assumption::ReliableNetwork);

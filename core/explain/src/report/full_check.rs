@@ -25,7 +25,7 @@ use coordinator_protocols::{
 
 use super::{
     BoundReport, CheckReport, NoteKind, NoteReport, SearchResult,
-    bounds::{protocol, size, size_and_retries},
+    bounds::{protocol, shifted_broadcasts, size, size_and_retries},
     grouped,
     search::property_labels,
 };
@@ -119,10 +119,15 @@ fn describe_searches(check: &FullCheck, finishing: &FinishingSize, report: &mut 
         let words = format!("{size}{script}; {}{ending}", faults(query));
         bound(&format!("Search {number}"), words)
     });
+    let samples = check.samples.iter().filter_map(|sample| {
+        let (query, runs) = (&sample.query, grouped(sample.random_runs()?.into()));
+        let size = size_and_retries(&query.scenario);
+        Some(bound("Sample", format!("{size}; {runs} random runs with up to {}", faults(query))))
+    });
     // Each search has its own timing.
     report.bounds.retain(|bound| bound.name != "Timing");
     if let Some(place) = report.bounds.iter().position(|it| it.name == "Faults") {
-        report.bounds.splice(place..=place, searches);
+        report.bounds.splice(place..=place, searches.chain(samples));
     }
 }
 
@@ -216,7 +221,7 @@ fn faults(query: &Query) -> String {
         (&query.scenario, &query.budget, &query.timing, &query.goal);
     let counts = budget.to_string().replace("at most ", "");
     let shift = scenario.setup().broadcast_shift();
-    let order = format!("broadcasts that begin with receiver {}", shift + 1);
+    let order = format!("{} that begin with receiver {}", shifted_broadcasts(scenario), shift + 1);
     let parts = [
         (budget.has_faults(), counts.as_str()),
         (RefusalsLeft::new(&scenario.setup()).get().is_some(), "a refusal that later succeeds"),

@@ -2,13 +2,14 @@
 
 use alloc::{vec, vec::Vec};
 
-use coordinator_protocols::protocol::{BROADCAST_SHIFT, Decision, WorkOutcome};
+use coordinator_protocols::protocol::{BROADCAST_SHIFT, Decision, SHIFTED_MESSAGE, WorkOutcome};
 
-use super::plan::Size;
+use super::plan::{Row, Size};
 use crate::{
     analysis::verdict::Monitor,
     event::Event,
     explore::{Query, smaller_case::FEWEST},
+    program::Program,
     scenario::{Draft, Scenario},
     simulate::simulate,
 };
@@ -28,9 +29,13 @@ pub(super) fn of_size(query: &Query, size: Size) -> Vec<Scenario> {
         }
     }
 
+    if let Size::AtLeast(least) = size {
+        draft.votes.resize(draft.votes.len().max(least), WorkOutcome::Done);
+    }
+
     let given = draft.votes.len();
     let fewest = match size {
-        Size::Given => given,
+        Size::Given | Size::AtLeast(_) => given,
         Size::Small | Size::SmallWithFewRetries => FEWEST,
         Size::One => 1,
     };
@@ -49,6 +54,14 @@ pub(super) fn of_size(query: &Query, size: Size) -> Vec<Scenario> {
     vec![query.scenario.clone()]
 }
 
+/// Returns a program's scenario with a service for each step that its source names.
+pub(super) fn with_named_steps(scenario: &Scenario) -> Scenario {
+    let named = scenario.program.as_ref().map_or(0, Program::named_steps);
+    let mut draft = scenario.draft();
+    draft.votes.resize(draft.votes.len().max(named), WorkOutcome::Done);
+    draft.build().unwrap_or_else(|_| scenario.clone())
+}
+
 /// Returns a case with the script of its row, if the row has one.
 pub(super) fn with_script(case: Scenario, script: Option<&str>) -> Scenario {
     let scripted = script.and_then(|text| case.draft().with_script(text).ok()?.build().ok());
@@ -57,10 +70,11 @@ pub(super) fn with_script(case: Scenario, script: Option<&str>) -> Scenario {
 
 /// Returns a case whose broadcasts are rotated, if its protocol has that option. A rotation by all
 /// the participants would change little, so the case then keeps its order.
-pub(super) fn with_broadcast_shift(case: Scenario, shift: u8) -> Scenario {
-    let mut draft = case.draft();
+pub(super) fn with_broadcast_shift(case: Scenario, row: Row) -> Scenario {
+    let (mut draft, shift) = (case.draft(), row.broadcast_shift);
     let is_shifted = (1..draft.votes.len()).contains(&shift.into())
-        && draft.set_option(BROADCAST_SHIFT.id, shift).is_ok();
+        && draft.set_option(BROADCAST_SHIFT.id, shift).is_ok()
+        && draft.set_option(SHIFTED_MESSAGE.id, row.shifted_message).is_ok();
     is_shifted.then(|| draft.build().ok()).flatten().unwrap_or(case)
 }
 

@@ -2,15 +2,22 @@
 
 use alloc::{boxed::Box, collections::BTreeSet};
 
-use coordinator_protocols::protocol::{
-    Assumption, Level, MAX_REFUSALS, MistakeInfo, ProtocolFamily, RefusalsLeft, Work, WorkOutcome,
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{
+        Assumption, Level, MAX_REFUSALS, MistakeInfo, ProtocolFamily, RefusalsLeft, Work,
+        WorkOutcome,
+    },
 };
 
 use crate::{
     analysis::verdict::RUNS,
     event::Event,
-    explore::{Query, Target, Witness, early_timeouts::has_early_timeout, with_refusals},
-    fault::FaultKind,
+    explore::{
+        Query, Target, Timing, Witness, early_timeouts::has_early_timeout, shrink,
+        strategy::sample, with_refusals,
+    },
+    fault::{BUDGET_KINDS, FaultKind},
     scenario::{Draft, Scenario, entry, entry_of},
     simulate::simulate,
 };
@@ -70,6 +77,37 @@ impl Failure {
         let source = if is_run(given) { Some(Source::GivenRun) } else { own_order };
         let own = source.and_then(|source| replay(given.clone(), source));
         own.or_else(|| judged_mistakes(given).find_map(of_example))
+    }
+
+    /// Removes the interventions that a random run does not need, and narrows its query to the faults
+    /// that remain.
+    pub(super) fn shrink(&mut self) {
+        let Self { query, run, .. } = self;
+        let shrunk = sample(query, || {
+            // The run has only a recording of the program, which lacks the replies to other runs.
+            let program = query.scenario.program.clone();
+            let live = Draft { program, ..run.scenario.draft() }.build().ok()?;
+            Some(Witness::of(&query.target().ok()?, shrink(&live), run.steps))
+        });
+        // A timeout becomes an early one if the crash that caused it is removed.
+        let is_allowed = |it: &Witness| {
+            it.property == run.property
+                && (query.timing == Timing::Asynchronous || !has_early_timeout(it))
+        };
+        if let Some(shrunk) = shrunk.flatten().filter(is_allowed) {
+            **run = shrunk;
+        }
+
+        for info in BUDGET_KINDS {
+            let faults = run.scenario.interventions.iter().map(|it| &it.fault);
+            let used = faults.filter(|it| it.kind() == info.kind).count();
+            if let Some(count) = query.settings.budget.count_mut(info.kind) {
+                *count = bounded(used);
+            }
+        }
+        if !has_early_timeout(run) {
+            query.settings.timing = Timing::Synchronous;
+        }
     }
 
     /// Returns the assumption that rules out this run, if it is one to suggest.

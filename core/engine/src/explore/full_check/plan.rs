@@ -27,13 +27,17 @@ pub(super) struct Row {
     pub(super) script: Option<&'static str>,
     /// The number of receivers that each broadcast of a program serves last.
     pub(super) broadcast_shift: u8,
+    /// The only type of message that is shifted, counted from 1, or 0 for all.
+    pub(super) shifted_message: u8,
     pub(super) effort: Effort,
 }
 
-/// The case that a row searches. None is larger than the given one.
+/// The case that a row searches.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Size {
     Given,
+    /// This many participants, or the given number if that is greater.
+    AtLeast(usize),
     /// Two participants.
     Small,
     /// Two participants, with the fewest retries and acceptors that still tolerate a fault.
@@ -52,6 +56,8 @@ pub(super) enum Effort {
     RequiredIfSmall,
     /// The search ends after this many states, and a pass does not claim it.
     Best(u32),
+    /// The row is this many random runs, which can only find a violation.
+    Random(u32),
 }
 
 /// The states that a required search may take by default. Every budget here counts all the work
@@ -83,10 +89,12 @@ const REPEATS: Row = costly(Budget { losses: 1, duplicates: 1, ..NONE });
 const EVERYBODY_RESTARTS: Row = costly(Budget { total_failure: true, ..TWO_CRASHES });
 const GIVEN_RESTART: Row = row(Size::Given, CRASH).best_effort(600_000);
 /// Without restarts, a search gets further into the elections that two crashes cause.
-const GIVEN_ELECTIONS: Row = row(Size::Given, Budget { crashes: 2, ..NONE }).best_effort(60_000);
+/// Only a reliable network needs it, because a proof otherwise covers elections.
+pub(super) const GIVEN_ELECTIONS: Row =
+    row(Size::Given, Budget { crashes: 2, ..NONE }).best_effort(60_000);
 
 /// The plan of every protocol that has none of its own below.
-const USUAL: [Row; 12] = [
+const USUAL: [Row; 14] = [
     VOTES,
     WORK,
     PROOF,
@@ -98,8 +106,39 @@ const USUAL: [Row; 12] = [
     costly(NONE).with_early_timeouts(),
     costly(Budget { losses: 1, ..CRASH }),
     GIVEN_RESTART,
-    row(Size::Given, TWO_CRASHES).best_effort(60_000),
+    GIVEN_ELECTIONS,
+    row(Size::Small, Budget { work_failures: 8, ..NONE }).best_effort(BRIEF),
+    row(Size::AtLeast(4), Budget { losses: 1, ..NONE }).best_effort(BRIEF),
 ];
+
+/// The faults of a random run. One process never crashes, so every run must finish.
+const EVERY_FAULT: Budget = Budget {
+    crashes: 3,
+    recoveries: 3,
+    losses: 4,
+    duplicates: 2,
+    cuts: 1,
+    heals: 1,
+    rivals: 1,
+    work_failures: 8,
+    ..NONE
+};
+
+const EVERY_CRASH: Budget =
+    Budget { crashes: 4, recoveries: 4, total_failure: true, ..EVERY_FAULT };
+
+/// The random runs that end a plan. Early timeouts abort many runs, so some rows have none.
+const SAMPLES: [Row; 6] = [
+    row(Size::Given, EVERY_FAULT).random(600),
+    row(Size::Given, EVERY_FAULT).with_early_timeouts().random(300),
+    row(Size::Given, EVERY_CRASH).with_early_timeouts().random(150),
+    row(Size::AtLeast(4), EVERY_FAULT).random(600),
+    row(Size::AtLeast(4), EVERY_FAULT).with_early_timeouts().random(1_200),
+    row(Size::AtLeast(5), EVERY_FAULT).random(250),
+];
+
+/// A store's own transactions take the place of a rival.
+const STORE_SAMPLES: [Row; 1] = [row(Size::Given, Budget { rivals: 0, ..EVERY_FAULT }).random(200)];
 
 /// Elections multiply the states of the rows that are left out. The proof covers their safety.
 const QUORUM_COMMIT: [Row; 6] = [VOTES, WORK, PROOF, RESTART, REPEATS, GIVEN_RESTART];
@@ -137,6 +176,18 @@ pub(super) const ON_RELIABLE_NETWORK: [Row; 6] = [
     TOTAL_FAILURE,
 ];
 
+/// Returns the searches in which the broadcasts of one type of message begin with another receiver
+/// than the rest. Two crashes can then each inform a different participant.
+pub(super) fn mixed_orders(message_types: u8) -> impl Iterator<Item = Row> {
+    let row = EVERYBODY_RESTARTS.with_broadcast_shift(1).best_effort(100_000);
+    (1..=message_types).map(move |shifted_message| Row { shifted_message, ..row })
+}
+
+/// Returns the runs that show whether a program means anything with this many participants.
+pub(super) const fn trial(participants: usize) -> Row {
+    row(Size::AtLeast(participants), NONE).random(40)
+}
+
 /// The search that shows whether a program means anything with two participants.
 pub(super) const SMALL_CASE: Row = row(Size::Small, NONE);
 
@@ -160,6 +211,15 @@ pub(super) fn rows(scenario: &Scenario) -> Vec<Row> {
     }
 }
 
+/// Returns the random runs for a scenario's protocol, in order.
+pub(super) fn samples(scenario: &Scenario) -> &'static [Row] {
+    match scenario.info().family {
+        ProtocolFamily::Transactions if scenario.is_built_in() => &[],
+        ProtocolFamily::Transactions => &STORE_SAMPLES,
+        _ => &SAMPLES,
+    }
+}
+
 const fn row(size: Size, faults: Budget) -> Row {
     Row {
         size,
@@ -168,6 +228,7 @@ const fn row(size: Size, faults: Budget) -> Row {
         has_refusal: false,
         script: None,
         broadcast_shift: 0,
+        shifted_message: 0,
         effort: Effort::Required,
     }
 }
@@ -197,8 +258,21 @@ impl Row {
         Self { effort: Effort::Best(states), ..self }
     }
 
+    const fn random(self, runs: u32) -> Self {
+        Self { effort: Effort::Random(runs), ..self }
+    }
+
     pub(super) const fn is_proof(&self) -> bool {
         self.faults.unbounded
+    }
+
+    pub(super) fn is_trial(&self) -> bool {
+        matches!(self.size, Size::AtLeast(participants) if *self == trial(participants))
+    }
+
+    /// Returns whether the row takes a program where no required search does.
+    pub(super) const fn is_speculative(&self) -> bool {
+        matches!(self.effort, Effort::Random(_)) || matches!(self.size, Size::AtLeast(_))
     }
 
     /// Returns the row that replaces a proof which cannot be made.
@@ -217,11 +291,12 @@ impl Row {
     }
 
     /// Returns the goal. A run that has used up its timeouts cannot finish, so a row that limits
-    /// them checks only safety. So does [`TOTAL_FAILURE`], after which no process may know the outcome.
+    /// them checks only safety. So does a total failure of three or more processes, after which none
+    /// may know the outcome.
     pub(super) const fn goal(&self) -> Goal {
         if self.is_proof()
             || self.faults.timeouts.is_some()
-            || self.faults.crashes == TOTAL_FAILURE.faults.crashes
+            || (self.faults.total_failure && self.faults.crashes >= TOTAL_FAILURE.faults.crashes)
         {
             Goal::Safety
         } else {
@@ -236,12 +311,18 @@ impl Row {
     /// Returns this row without the faults that an assumption excludes, or `None` if the other rows
     /// then cover it.
     pub(super) fn assuming(self, assumption: Assumption) -> Option<Self> {
+        let is_random = matches!(self.effort, Effort::Random(_));
         match assumption {
-            Assumption::ReliableNetwork if self.disturbs_network() => None,
-            // No proof covers elections now.
-            Assumption::ReliableNetwork if self.size == Size::Given && self.faults.crashes == 2 => {
-                Some(GIVEN_ELECTIONS)
+            Assumption::ReliableNetwork if is_random => {
+                let faults = Budget { losses: 0, duplicates: 0, cuts: 0, heals: 0, ..self.faults };
+                Some(Self { faults, timing: Timing::Synchronous, ..self })
             }
+            Assumption::NoCrashes if is_random => {
+                let faults =
+                    Budget { crashes: 0, recoveries: 0, total_failure: false, ..self.faults };
+                Some(Self { faults, ..self })
+            }
+            Assumption::ReliableNetwork if self.disturbs_network() => None,
             Assumption::NoCrashes if self.is_proof() => Some(self.without_proof()),
             Assumption::NoCrashes if self.faults.halts() => None,
             Assumption::ReliableNetwork | Assumption::NoCrashes => Some(self),

@@ -4,13 +4,13 @@ use alloc::boxed::Box;
 
 use coordinator_checker::Progress;
 
-use super::plan::Row;
+use super::plan::{Effort, Row};
 use crate::{
     analysis::verdict::BlindSpots,
     explore::{
-        Exploration, Query, QueryLimit, QueryResult,
+        Exploration, Query, QueryLimit, QueryResult, RandomRuns,
         progress::NO_PROGRESS,
-        strategy::{Strategy, TURN},
+        strategy::{Strategy, TURN, sample, speculate},
     },
     program::Reached,
 };
@@ -42,10 +42,17 @@ pub struct FinishedSearch {
 /// A search that has begun.
 pub(super) struct RunningSearch {
     planned: PlannedSearch,
-    /// `None` if the case has too many processes or votes for these faults.
-    strategy: Option<Box<Strategy>>,
+    /// `None` until the first turn.
+    engine: Option<Engine>,
     pub(super) progress: Progress,
 }
+
+enum Engine {
+    Exhaustive(Box<Strategy>),
+    Random(Box<RandomRuns>),
+}
+
+const TOO_LARGE: QueryResult = QueryResult::Limit(QueryLimit::States);
 
 impl PlannedSearch {
     /// Searches to the end. Returns `None` as soon as `is_wanted`, which is called often, returns
@@ -61,9 +68,21 @@ impl PlannedSearch {
     }
 
     pub(super) fn start(&self) -> RunningSearch {
-        let strategy = self.query.target().and_then(|target| Strategy::new(&self.query, target));
-        let strategy = strategy.ok().map(Box::new);
-        RunningSearch { planned: self.clone(), strategy, progress: NO_PROGRESS }
+        RunningSearch { planned: self.clone(), engine: None, progress: NO_PROGRESS }
+    }
+
+    /// Returns the number of random runs, or `None` if the search is exhaustive.
+    pub const fn random_runs(&self) -> Option<u32> {
+        if let Effort::Random(runs) = self.row.effort { Some(runs) } else { None }
+    }
+
+    /// Returns `None` if the case has too many processes or votes for these faults.
+    fn engine(&self) -> Option<Engine> {
+        let query = &self.query;
+        Some(match self.random_runs() {
+            Some(runs) => Engine::Random(RandomRuns::sample(query, runs).ok()?.into()),
+            None => Engine::Exhaustive(Strategy::new(query, query.target().ok()?).ok()?.into()),
+        })
     }
 
     /// Returns this search with at most this many states, as one that a pass does not need.
@@ -83,23 +102,52 @@ impl FinishedSearch {
 impl RunningSearch {
     /// Searches about `states` more states, and returns the result once there is one.
     pub(super) fn advance(&mut self, states: u32) -> Option<FinishedSearch> {
-        const TOO_LARGE: QueryResult = QueryResult::Limit(QueryLimit::States);
-        let Some(strategy) = &mut self.strategy else { return Some(self.finished(TOO_LARGE)) };
-
-        // The budget is tested after every turn, so the caller's slices cannot change the result.
+        let (row, query) = (self.planned.row, self.planned.query.clone());
         for _ in 0..states.div_ceil(TURN) {
-            self.progress = strategy.advance(TURN);
-            match strategy.answer() {
-                QueryResult::Unfinished if strategy.work() < self.planned.budget.into() => {}
-                QueryResult::Unfinished => return Some(self.finished(TOO_LARGE)),
-                result => return Some(self.finished(result)),
+            // The last searches must not make the check inconclusive by using up a program's replies.
+            let result = match row.effort {
+                Effort::Random(_) => sample(&query, || self.turn()),
+                _ if row.is_speculative() => speculate(&query, || self.turn()),
+                _ => Some(self.turn()),
+            };
+            let result = result.unwrap_or(TOO_LARGE);
+            if result != QueryResult::Unfinished {
+                return Some(self.finished(result));
             }
         }
         None
     }
 
+    /// Takes one turn. The budget is tested after each, so the caller's slices cannot change the
+    /// result.
+    fn turn(&mut self) -> QueryResult {
+        if self.engine.is_none() {
+            self.engine = self.planned.engine();
+        }
+
+        let (result, work) = match &mut self.engine {
+            None => return TOO_LARGE,
+            Some(Engine::Exhaustive(strategy)) => {
+                self.progress = strategy.advance(TURN);
+                (strategy.answer(), strategy.work())
+            }
+            Some(Engine::Random(runs)) => {
+                let result = runs.advance(TURN);
+                let (steps, bytes) = (runs.steps, runs.bytes().max(self.progress.bytes));
+                self.progress =
+                    Progress { states: steps, transitions: steps, bytes, ..NO_PROGRESS };
+                (result, steps)
+            }
+        };
+        let is_spent = result == QueryResult::Unfinished && work >= self.planned.budget.into();
+        if is_spent { TOO_LARGE } else { result }
+    }
+
     fn finished(&self, result: QueryResult) -> FinishedSearch {
-        let strategy = self.strategy.as_deref();
+        let strategy = match &self.engine {
+            Some(Engine::Exhaustive(strategy)) => Some(strategy),
+            Some(Engine::Random(_)) | None => None,
+        };
         FinishedSearch {
             planned: self.planned.clone(),
             result,

@@ -9,7 +9,7 @@ use alloc::{collections::BTreeSet, vec::Vec};
 use coordinator_checker::{Model, Path};
 
 use crate::{
-    explore::schedules::{Move, Packed, ScheduleStep},
+    explore::schedules::{Move, Offer, Packed, ScheduleStep},
     fault::FaultKind,
     simulate::Random,
 };
@@ -54,7 +54,8 @@ impl<'a> Walker<'a> {
         self.walk.steps.last().map_or(self.walk.initial, |it| it.1)
     }
 
-    fn choices(&mut self) -> Vec<(Move, State)> {
+    fn choices(&mut self, offer: Offer) -> Vec<(Move, State)> {
+        self.model.0.offer = offer;
         let mut choices = Vec::new();
         if !self.is_at_goal {
             self.model.successors(self.state(), |step, state| choices.push((step, state)));
@@ -70,17 +71,17 @@ impl<'a> Walker<'a> {
 
     /// Takes a step if it is possible.
     pub(super) fn try_step(&mut self, step: ScheduleStep) {
-        let choices = self.choices();
+        let choices = self.choices(if step.fault().is_some() { Offer::All } else { Offer::None });
         if let Some(choice) = choices.iter().find(|it| it.0.step == step) {
             self.take(*choice);
         }
     }
 
     /// Takes random steps.
-    pub(super) fn wander(&mut self, random: &mut Random) {
+    pub(super) fn wander(&mut self, random: &mut Random, offer: Offer) {
         let weights = Weights::draw(random);
         for _ in 0..MAX_RANDOM_STEPS >> random.below(5) {
-            let choices = self.choices();
+            let choices = self.choices(offer);
             let total: u32 = choices.iter().map(|it| weights.of(it.0.step)).sum();
             // The extra weight lets a run that has ended stop before it has used every fault.
             let has_ended = choices.iter().all(|it| it.0.step.fault().is_some());
@@ -98,7 +99,7 @@ impl<'a> Walker<'a> {
     pub(super) fn finish(&mut self) -> Ending {
         let (mut seen, mut progress, mut fired) = (BTreeSet::new(), self.walk.steps.len(), 0);
         for _ in 0..MAX_CALM_STEPS {
-            let mut choices = self.choices();
+            let mut choices = self.choices(Offer::None);
             choices.retain(|it| it.0.step.fault().is_none());
             let is_timer = |it: &&(Move, State)| matches!(it.0.step, ScheduleStep::Fire(..));
             let choice = choices.iter().find(|it| !is_timer(it)).or_else(|| {

@@ -22,6 +22,16 @@ use crate::{
 /// rules for each of the three row widths.
 pub(super) type Found<'a> = &'a mut dyn FnMut(ScheduleStep, Row);
 
+/// The network faults among the successors of a state. A walk saves time by leaving out those that
+/// it will not take.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::explore) enum Offer {
+    All,
+    /// All losses and duplicates, but only the cut that this number selects.
+    OneCut(u32),
+    None,
+}
+
 impl Schedules {
     /// Calls `found` with every enabled step and its resulting state.
     pub(super) fn every_successor(&mut self, state: Row, found: Found<'_>) {
@@ -92,7 +102,9 @@ impl Schedules {
             self.disk(&state, id, false, found);
         }
 
-        self.network_faults(state, &flights, found);
+        if self.offer != Offer::None {
+            self.network_faults(state, &flights, found);
+        }
 
         // Only timeouts and restarts depend on how long the system has been idle.
         let mut now = state;
@@ -380,7 +392,11 @@ impl Schedules {
 
         let is_cut = !self.rest(&state).cuts.is_empty();
         if left.cuts > 0 && (!is_cut || left.partial_cuts) {
-            for place in 0..self.cuts.len() {
+            let count = self.cuts.len();
+            for place in 0..count {
+                if matches!(self.offer, Offer::OneCut(number) if number as usize % count != place) {
+                    continue;
+                }
                 let cut @ Cut { from, to, both_ways } = self.cuts[place];
                 let after = self.turned(state, EnvironmentStep::Cut(cut), None);
                 found(ScheduleStep::Fault(Fault::Cut { from, to, both_ways }), after);

@@ -5,13 +5,16 @@ use core::cmp::Reverse;
 
 use coordinator_engine::{
     analysis::verdict::Promise,
-    explore::{Goal, Query, Timing, full_check::FullCheck},
+    explore::{Goal, PlannedSearch, Query, Timing, full_check::FullCheck},
     scenario::Scenario,
 };
 use coordinator_protocols::words::{alternatives, counted};
 
 use super::{assumed, largest, passed};
-use crate::report::bounds::{size, size_and_retries};
+use crate::report::{
+    bounds::{size, size_and_retries},
+    grouped,
+};
 
 /// Returns the headline of a pass.
 pub(super) fn headline(check: &FullCheck) -> String {
@@ -42,6 +45,8 @@ pub(super) fn smaller_size(check: &FullCheck) -> Option<String> {
     };
     let given = &check.query.scenario;
     let cases = passed(check).filter(is_disturbed).map(|query| &query.scenario);
+    // A larger case has met only one lost message.
+    let cases = cases.filter(|case| case.votes.len() <= given.votes.len());
     let case = cases.max_by_key(|case| extent(case))?;
     (extent(case) < extent(given)).then(|| described(case, given))
 }
@@ -71,12 +76,27 @@ pub(super) fn claims(check: &FullCheck) -> Vec<String> {
         claims.push(format!("Checked for safety only with {size}: {}.", kinds(&[search])));
     }
 
+    claims.extend(sampled(check));
+
     let weak = Promise::of(&given.setup()).filter(|_| check.query.promise().is_none());
     claims.extend(weak.filter(|_| !searches.is_empty()).map(|weak| {
         let (level, allowed) = (level(weak), weak.allowed_in_words());
         format!("That holds only for these transactions: {level} allows {allowed}.")
     }));
     claims
+}
+
+/// Describes the random runs that have finished, if any.
+fn sampled(check: &FullCheck) -> Option<String> {
+    let cases = check.samples.iter().map(|it| &it.query.scenario);
+    let largest = cases.max_by_key(|case| case.votes.len())?;
+    let bound = if largest.votes.len() > check.query.scenario.votes.len() { "up to " } else { "" };
+    let runs: u32 = check.samples.iter().filter_map(PlannedSearch::random_runs).sum();
+    Some(format!(
+        "Sampled with {bound}{}: {} random runs that mix the faults. A sample proves nothing.",
+        size(largest),
+        grouped(runs.into())
+    ))
 }
 
 fn level(promise: Promise) -> String {

@@ -1,0 +1,138 @@
+//! The end of the plan: the best-effort searches, the larger cases and the random runs.
+
+use coordinator_engine::{
+    explore::{Budget, PlannedSearch, Query, Witness},
+    fault::FaultKind,
+    program::Program,
+    scenario::{Draft, Link, Scenario},
+    simulate::simulate,
+};
+use coordinator_explain::job::{Job, JobBuilder};
+use coordinator_protocols::protocol::Assumption;
+
+use super::{check, scenario};
+
+/// Returns the search that fails a bug without flags, and its run, which must replay from its link.
+fn failure(name: &str) -> (Query, Witness) {
+    let mut job = Job::check(scenario(&format!("bugs/{name}.lab"), 3)).start().unwrap();
+    let link = job.finish().check.search.link.expect(name);
+    let run = job.witness().expect(name).clone();
+    assert_eq!(simulate(&Link::parse(&link).unwrap().scenario).digest(), run.digest);
+    (job.query().clone(), run)
+}
+
+fn kinds(run: &Scenario) -> Vec<FaultKind> {
+    run.interventions.iter().map(|it| it.fault.kind()).collect()
+}
+
+fn plan(job: &JobBuilder) -> Vec<PlannedSearch> {
+    job.start().unwrap().planned_searches()
+}
+
+fn largest(job: &JobBuilder) -> usize {
+    plan(job).iter().map(|it| it.query.scenario.votes.len()).max().unwrap()
+}
+
+#[test]
+fn a_search_outlasts_three_retries() {
+    let (query, _) = failure("queue");
+    assert_eq!((query.scenario.votes.len(), query.budget.work_failures), (2, 8));
+}
+
+#[test]
+fn a_search_loses_a_message_among_four_participants() {
+    let (query, _) = failure("tree");
+    assert_eq!(query.scenario.votes.len(), 4);
+    assert_eq!(query.budget, Budget { losses: 1, all_votes: true, ..Budget::NONE });
+}
+
+#[test]
+fn two_crashes_can_split_two_broadcasts_in_different_orders() {
+    let (_, run) = failure("recall");
+    assert_eq!(run.property, Some("AC1"));
+    assert!(run.scenario.setup().shifted_message().is_some());
+    assert!(!kinds(&run.scenario).contains(&FaultKind::Drop));
+}
+
+#[test]
+fn a_random_run_reports_only_the_faults_that_a_bug_needs() {
+    let (query, run) = failure("chain");
+    assert_eq!(kinds(&run.scenario), [FaultKind::Rival]);
+    assert_eq!(query.budget, Budget { rivals: 1, all_votes: true, ..Budget::NONE });
+}
+
+#[test]
+fn random_runs_reach_a_fourth_step_whatever_the_slices_and_threads() {
+    let builder = Job::check(scenario("bugs/fourth-step-logged-lazily.lab", 3));
+    let mut sliced = builder.start().unwrap();
+    while !sliced.advance(300) {}
+    assert!(sliced.witness().unwrap().scenario.votes.len() > 3);
+
+    let mut helped = builder.start().unwrap();
+    while let Some(next) = helped.planned_searches().first() {
+        assert!(helped.adopt(next.run(|_| true).unwrap()));
+    }
+    assert_eq!(helped.finish(), sliced.report());
+}
+
+#[test]
+fn only_a_program_whose_size_nobody_chose_gets_larger_cases() {
+    let job = |size| Job::check(scenario("correct/tree.lab", size));
+    assert_eq!(largest(&job(3)), 5);
+    assert_eq!(largest(&job(3).given_size()), 3);
+    assert_eq!(largest(&job(3).given_votes()), 3);
+    assert_eq!((largest(&job(2)), largest(&job(4))), (2, 4));
+    assert_eq!(largest(&Job::check(Scenario::from_text("protocol: 2pc").unwrap())), 3);
+}
+
+#[test]
+fn a_named_step_raises_the_default_size_but_never_lowers_it() {
+    let source = include_str!("../../full_check/correct/five-steps.lab");
+    let job = |steps| {
+        let program = Program::parse(&source.replace("retriable 3, 4", steps)).unwrap();
+        Job::check(Draft::of_program(&program, 3).build().unwrap())
+    };
+    let size = |job: JobBuilder| plan(&job)[0].query.scenario.votes.len();
+
+    for (steps, expected) in [
+        ("retriable 3, 4", 5),
+        ("read-only 5", 6),
+        ("independent 0, 3", 4),
+        ("retriable all; retriable 3", 4),
+        ("retriable 1", 3),
+        ("independent all", 3),
+    ] {
+        assert_eq!(size(job(steps)), expected, "{steps}");
+    }
+    assert_eq!(size(job("retriable 3, 4").given_size()), 3);
+}
+
+#[test]
+fn random_runs_keep_to_the_assumptions() {
+    let samples = |assumption| {
+        let mut searches = plan(&Job::check(scenario("correct/tree.lab", 3)).assume(assumption));
+        searches.retain(|it| it.random_runs().is_some() && it.query.budget.has_faults());
+        assert!(!searches.is_empty());
+        searches.into_iter().map(|it| it.query)
+    };
+    for query in samples(Assumption::ReliableNetwork) {
+        assert!(query.follows_timer_lengths() && !query.budget.disturbs_network(), "{query}");
+    }
+    assert!(samples(Assumption::NoCrashes).all(|query| !query.budget.halts()));
+}
+
+#[test]
+fn a_pass_calls_its_random_runs_a_sample() {
+    let (verdict, report) = check("correct/queue.lab", 3);
+    assert!(verdict.is_pass(), "{report:?}");
+    let claim = report.check.search.claims.last().unwrap();
+    assert!(claim.starts_with("Sampled with up to 5 steps: "), "{claim}");
+}
+
+#[test]
+fn a_size_at_which_a_program_fails_without_faults_is_skipped() {
+    let (verdict, report) = check("correct/pivot-saga.lab", 3);
+    assert!(verdict.is_pass(), "{report:?}");
+    let claim = report.check.search.claims.last().unwrap();
+    assert!(claim.starts_with("Sampled with 3 steps: "), "{claim}");
+}
