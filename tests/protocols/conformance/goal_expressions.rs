@@ -146,7 +146,7 @@ fn goals_about_blocked_processes_agree_with_the_reference_model() {
     let (mut found, mut all) = (0, 0);
     for variant in ["2pc", "2pc-cooperative"] {
         for budget in [CALM, ONE_CRASH, CRASH_AND_RECOVERY] {
-            let queries = [
+            let goals = [
                 "blocked(p1)",
                 "blocked(p1) and up(C)",
                 "blocked(p1, p2)",
@@ -154,10 +154,16 @@ fn goals_about_blocked_processes_agree_with_the_reference_model() {
                 "blocked(p1) and state(p2) = COMMITTED",
                 "down(C) and in_doubt(p1) and not blocked",
                 "blocked and decided(commit) by C",
-            ]
-            .map(|text| query(variant, expression(text), budget));
+            ];
+            let queries = goals.map(|text| query(variant, expression(text), budget));
+            // The reference model broadcasts in one order. The other order swaps the participants.
+            let swapped =
+                goals.map(|text| text.replace("p1", "#").replace("p2", "p1").replace('#', "p2"));
+            let swapped = swapped.map(|text| query(variant, expression(&text), budget));
             let protocol = queries[0].scenario.protocol;
-            for (query, is_reachable) in queries.iter().zip(protocol.with(Blocking(&queries))) {
+            let answers = protocol.with(Blocking(&[&queries[..], &swapped].concat()));
+            for (place, query) in queries.iter().enumerate() {
+                let is_reachable = answers[place] || answers[queries.len() + place];
                 let (steps, _) = asked(query);
                 assert_eq!(steps.is_some(), is_reachable, "{variant} {} {query}", query.goal);
                 found += u32::from(steps.is_some());
