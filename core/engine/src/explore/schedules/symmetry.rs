@@ -145,7 +145,7 @@ mod tests {
     };
 
     /// In rows as wide as those that are renamed.
-    fn schedules(query: &Query) -> Packed<33> {
+    fn schedules(query: &Query) -> Packed<34> {
         Packed(Schedules::new(
             query,
             query.target().expect("it can be asked"),
@@ -165,7 +165,7 @@ mod tests {
     }
 
     /// Returns every reachable state, in the form that `keep` gives it.
-    fn all(model: &mut Packed<33>, keep: fn(&mut Packed<33>, Row) -> Row) -> BTreeSet<Row> {
+    fn all(model: &mut Packed<34>, keep: fn(&mut Packed<34>, Row) -> Row) -> BTreeSet<Row> {
         let mut seen = BTreeSet::new();
         let mut open = Vec::new();
         model.initial(|state| open.push(state));
@@ -180,7 +180,7 @@ mod tests {
 
     /// Drops the states inside a handler. A broadcast has a fixed order, so the last message, which
     /// waits for the note after it, always goes to the same participant.
-    fn between_handlers(model: &Packed<33>, mut states: BTreeSet<Row>) -> BTreeSet<Row> {
+    fn between_handlers(model: &Packed<34>, mut states: BTreeSet<Row>) -> BTreeSet<Row> {
         let Packed(model) = model;
         states.retain(|state| {
             model.setup.ids().all(|id| model.node(state, id).activity != Activity::Paused)
