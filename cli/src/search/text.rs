@@ -44,10 +44,10 @@ impl Report {
         let lines = |sections: &[Vec<String>]| -> Vec<String> {
             sections.iter().map(|lines| lines.join("\n")).collect()
         };
-        let lints = if self.has_run() { self.lints() } else { Vec::new() };
+        let warnings = if self.has_run() { self.lints() } else { Vec::new() };
         let paragraphs = [
             lines(&[self.headline(verdict), self.cause(), self.fix(), self.run()]),
-            vec![details.steps, lints.join("\n"), self.notes().join("\n")],
+            vec![details.steps, warnings.join("\n"), self.notes().join("\n")],
             details.remarks,
             lines(&[self.table(), self.bounds(), self.smaller_cases(), self.statistics()]),
             vec![details.links],

@@ -51,8 +51,8 @@ fn lab_check_passes_a_correct_protocol_and_reports_a_bug_with_its_source_lines()
     let line = hasty.lines().position(|line| line == "    send YES to coordinator").expect("it is");
     let step = format!("{:6}  p1 sends YES to C.", line + 1);
     assert!(heard.out.contains(&step), "{step} is not in {}", heard.out);
-    let lint = heard.out.find(&format!("-:{}:5: warning: ", line + 1));
-    assert!(lint > heard.out.find(&step), "the run comes before the lints: {}", heard.out);
+    let warning = heard.out.find(&format!("-:{}:5: warning: ", line + 1));
+    assert!(warning > heard.out.find(&step), "the run comes before the lints: {}", heard.out);
 
     let found = lab(&[&budget[..], &["--json"]].concat(), &hasty);
     assert_eq!(found.status, 1);

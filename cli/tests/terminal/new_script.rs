@@ -13,7 +13,8 @@ const FOUR: &str = "x = 0; y = 0; T1: r(x) r(y) w(x = x + 1); T2: r(x) r(y) w(y 
 fn shards(arguments: &[&str]) -> usize {
     let flags = ["--script", "T1: r(x) w(y)", "--json"];
     let report = say(&[&["run"], arguments, &flags].concat()).exits(0).json();
-    Link::parse(report["link"].as_str().unwrap()).unwrap().scenario.votes.len()
+    let link = report["link"].as_str().expect("the report has a link");
+    Link::parse(link).expect(link).scenario.votes.len()
 }
 
 #[test]

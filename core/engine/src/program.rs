@@ -246,7 +246,7 @@ impl Program {
     /// Returns the number of steps up to the last one that a declaration names by its number.
     pub(crate) fn named_steps(&self) -> usize {
         let steps = self.lab().map_or_else(|| self.retriable_steps(), lab::Program::numbered_steps);
-        (u64::BITS - steps.leading_zeros()) as usize
+        steps.bit_width() as usize
     }
 
     /// Returns the number of types of message that the program declares.

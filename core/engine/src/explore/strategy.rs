@@ -277,7 +277,7 @@ impl Strategy {
                     .unwrap_or(Tabulated::TooLarge(QueryLimit::Tables))
                 {
                     Tabulated::Unfinished => return tabulation.bytes(),
-                    Tabulated::Complete(tables) => self.use_tables(Ok(tables)),
+                    Tabulated::Complete(tables) => self.use_tables(Ok(*tables)),
                     Tabulated::TooLarge(limit) => self.use_tables(Err(limit)),
                 }
             }

@@ -112,7 +112,7 @@ fn random_runs_keep_to_the_assumptions() {
     let samples = |assumption| {
         let mut searches = plan(&Job::check(scenario("correct/tree.lab", 3)).assume(assumption));
         searches.retain(|it| it.random_runs().is_some() && it.query.budget.has_faults());
-        assert!(!searches.is_empty());
+        assert!(!searches.is_empty(), "the plan has no random runs with faults");
         searches.into_iter().map(|it| it.query)
     };
     for query in samples(Assumption::ReliableNetwork) {

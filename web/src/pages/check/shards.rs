@@ -30,7 +30,7 @@ pub(super) fn use_default_shards(choices: Choices) -> Choices {
 /// Returns the number of shards after an edit that gives a bare protocol its first script, or that
 /// takes one shard to a level which needs several.
 fn default_shards(before: &Scenario, after: &Draft) -> Option<u8> {
-    let after = after.clone().build().ok().filter(|it| it.is_undisturbed())?;
+    let after = after.clone().build().ok().filter(Scenario::is_undisturbed)?;
     let level = Level::of(&after.setup())?;
 
     let was_bare = !before.has_own_script() && before.votes.len() == usize::from(PARTICIPANTS);

@@ -6,7 +6,7 @@
 //! combinations that no run reaches, which only makes the reductions more cautious. Tables that
 //! exceed a limit are discarded whole, because nothing follows from an incomplete one.
 
-use alloc::{vec, vec::Vec};
+use alloc::{boxed::Box, vec, vec::Vec};
 
 use coordinator_checker::Headroom;
 use coordinator_protocols::{
@@ -50,7 +50,7 @@ pub(in crate::explore) enum Tabulated {
     Unfinished,
     /// A limit was reached: the query's own, or else [`QueryLimit::Tables`].
     TooLarge(QueryLimit),
-    Complete(Tables),
+    Complete(Box<Tables>),
 }
 
 /// An incremental computation of the [`Tables`].
@@ -127,7 +127,7 @@ impl Tabulation {
             match tabulation.advance(10_000) {
                 Tabulated::Unfinished => {}
                 Tabulated::TooLarge(_) => panic!("the tables are too large"),
-                Tabulated::Complete(tables) => return tables.into(),
+                Tabulated::Complete(tables) => return (*tables).into(),
             }
         }
     }
@@ -294,7 +294,7 @@ impl Tabulation {
     fn minimise_next(&mut self) -> Tabulated {
         let id = ProcessId(bounded(self.tables.len()));
         let Some(draft) = self.drafts.get_mut(id.index()) else {
-            return Tabulated::Complete(Tables {
+            return Tabulated::Complete(Box::new(Tables {
                 bytes: self.bytes() - self.processes.borrow().bytes(),
                 processes: self.processes.clone(),
                 beginning: core::mem::take(&mut self.beginning),
@@ -302,7 +302,7 @@ impl Tabulation {
                 labels: core::mem::replace(&mut self.labels, Interner::new()),
                 inbox_index: core::mem::take(&mut self.inbox_index),
                 by_process: core::mem::take(&mut self.tables),
-            });
+            }));
         };
 
         let (mut known, mut nodes, mut appearances) = (Interner::new(), vec![], vec![]);
