@@ -15,30 +15,32 @@ use crate::{kits, python};
 
 /// Each subfolder with `test_*.py` or `*.test.mjs` files is a suite.
 const SUITES: &str = "tests/sagas/saga_code";
-/// The files that check mutants or large tables of sagas, which the gate leaves out.
-const LONG: [&str; 6] = [
-    "test_advice.py",
-    "test_effects.py",
-    "test_matching.py",
-    "test_verdicts.py",
-    "matching.test.mjs",
-    "mutation.test.mjs",
+/// The files of the gate: the sagas with known verdicts, and the rules on results and branches.
+const GATE: [&str; 8] = [
+    "test_attempts.py",
+    "test_branches.py",
+    "test_cases.py",
+    "test_released.py",
+    "test_untried.py",
+    "branches.test.mjs",
+    "results.test.mjs",
+    "untried.test.mjs",
 ];
 
 pub(super) fn gate(environment: &Environment) -> Result<()> {
-    run(environment, &LONG)
+    run(environment, |name| GATE.contains(&name))
 }
 
 pub(super) fn all(environment: &Environment) -> Result<()> {
-    run(environment, &[])
+    run(environment, |_| true)
 }
 
-fn run(environment: &Environment, skipped: &[&str]) -> Result<()> {
+fn run(environment: &Environment, is_selected: fn(&str) -> bool) -> Result<()> {
     let folders: Vec<_> =
         entries(&root().join(SUITES))?.into_iter().filter(|it| it.is_dir()).collect();
     build_cli(environment)?;
     // One suite at a time keeps the log readable. Each check already starts two processes.
-    in_parallel(1, &folders, |folder| run_suite(environment, folder, skipped))
+    in_parallel(1, &folders, |folder| run_suite(environment, folder, is_selected))
 }
 
 /// Builds the CLI with its tests, so that it compiles nothing after the step `native`, and returns its path.
@@ -53,22 +55,31 @@ fn cli() -> PathBuf {
     Build::Optimised.program("coordinator")
 }
 
-fn run_suite(environment: &Environment, folder: &Path, skipped: &[&str]) -> Result<()> {
+fn run_suite(
+    environment: &Environment,
+    folder: &Path,
+    is_selected: fn(&str) -> bool,
+) -> Result<()> {
     let files = entries(folder)?;
     let named = |start: &str, end: &str| -> Vec<&PathBuf> {
-        let matches =
-            |name: &str| name.starts_with(start) && name.ends_with(end) && !skipped.contains(&name);
+        let matches = |name: &str| name.starts_with(start) && name.ends_with(end);
         files
             .iter()
             .filter(|file| file.file_name().and_then(|name| name.to_str()).is_some_and(matches))
             .collect()
     };
-    let (python_tests, node_tests) = (named("test_", ".py"), named("", ".test.mjs"));
+    let (mut python_tests, mut node_tests) = (named("test_", ".py"), named("", ".test.mjs"));
     ensure!(
         !python_tests.is_empty() || !node_tests.is_empty() || folder.ends_with("__pycache__"),
         "{} has no test_*.py or *.test.mjs file",
         folder.display()
     );
+
+    for tests in [&mut python_tests, &mut node_tests] {
+        tests.retain(|file| {
+            file.file_name().and_then(|name| name.to_str()).is_some_and(is_selected)
+        });
+    }
     if !python_tests.is_empty() {
         let mut python = with_cli(environment.own(python::TESTS.program("python")?)?)?;
         python.args(["-m", "unittest", "--verbose"]).current_dir(folder);

@@ -42,7 +42,7 @@ pub(super) const REGRESSION: &List = &[
         ],
     ),
     ("program --lib", &["the_required_cases_are_those_of_the_model_answers"]),
-    ("tests --test=conformance", &["full_check::every_", "verdict_table::", "passes_no_mistake"]),
+    ("tests --test=conformance", &["every_planted_bug", "verdict_table::", "passes_no_mistake"]),
     ("saga --test=mutants", &["get_true_verdicts"]),
     ("saga --test=step_functions", &["saving_the_assumptions"]),
 ];
