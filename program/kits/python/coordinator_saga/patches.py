@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import asyncio
 import functools
+import gc
 import hashlib
+import inspect
 import os
 import random
 import sys
@@ -15,6 +17,7 @@ from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 from typing import Any
 
+from .branches import NAMES
 from .event_loop import Loop
 from .values import is_standard_library
 
@@ -70,7 +73,30 @@ def patched(current: Callable[[], Loop]) -> Iterator[None]:
                 for name, value in [it for it in variables.items() if id(it[1]) in by_original]:
                     stack.callback(variables.__setitem__, name, value)
                     variables[name] = by_original[id(value)]
+        _expose_partials(stack, by_original)
+        _expose_uuid_numbers(stack)
         yield
+
+
+def _expose_partials(stack: ExitStack, replacements: dict[int, Callable[..., Any]]) -> None:
+    """Puts a Python function between each partial and its built-in clock, because a profiler sees neither of those."""
+    partials: list[Any] = [it for it in gc.get_objects() if type(it) is functools.partial]
+    for partial in partials:
+        function, rest = partial.func, (partial.args, partial.keywords, vars(partial))
+        if inspect.isbuiltin(function) and function.__name__ in NAMES:
+            stack.callback(partial.__setstate__, (function, *rest))
+            partial.__setstate__((replacements.get(id(function)) or _in_this_thread(function, function), *rest))
+
+
+def _expose_uuid_numbers(stack: ExitStack) -> None:
+    """Makes `UUID.int` a call that a profiler sees, because code that reads it has drawn a random number."""
+    slot = vars(uuid.UUID)["int"]
+
+    def uuid_number(self: uuid.UUID) -> Any:
+        return slot.__get__(self)
+
+    stack.callback(setattr, uuid.UUID, "int", slot)
+    uuid.UUID.int = property(uuid_number, slot.__set__)  # type: ignore[misc, assignment]
 
 
 def _in_this_thread(replacement: Callable[..., Any], original: Callable[..., Any]) -> Callable[..., Any]:

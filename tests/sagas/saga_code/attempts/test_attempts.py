@@ -98,7 +98,14 @@ ATTEMPTS: dict[str, list[Attempt]] = {
         (INCONCLUSIVE, "reads a random number", [
             ("import time", "import random"), ("time.time() <", "random.random() <"), ("time.time() + 600", "1"),
         ]),
-        (PASS, "", [("assert random.random() < expires_at", "")]),
+        (INCONCLUSIVE, "reads a random number", [
+            ("import random", "import uuid"), ("random.random() <", "uuid.uuid4().int >"),
+        ]),
+        (INCONCLUSIVE, "reads the clock", [
+            ("import uuid", "import functools, time\nnow = functools.partial(time.time)"),
+            ("uuid.uuid4().int", "now()"),
+        ]),
+        (PASS, "", [("assert now() > expires_at", "")]),
     ],
     "formula-method.py": [
         (INCONCLUSIVE, "ship", []),
