@@ -1,11 +1,12 @@
 //! Compares the ids and places that a step and its compensation are given.
 //!
-//! Other arguments, such as a reason, a status or an amount, often differ on purpose.
+//! Any argument may be one, unless its name or its text shows a reason, a status, an amount or the
+//! like, which often differ on purpose.
 
 use crate::{
     Caveat, CaveatKind,
     error::quoted,
-    names::{is_direction_name, is_place_name, is_reason, may_be_place},
+    names::{Targets, is_direction_name, is_place_name, may_name_place},
 };
 
 /// A scalar or an unknown value in the payload of a call.
@@ -34,16 +35,14 @@ impl Argument {
         self.path.iter().chain([&self.name]).any(|key| is_direction_name(key))
     }
 
-    fn may_identify(&self) -> bool {
-        if self.name.is_empty() {
-            let is_constant = !self.text.starts_with('$');
-            is_constant
-                && !["true", "false", "null"].contains(&&*self.text)
-                && may_be_place(&self.text)
-        } else {
-            is_place_name(&self.name)
-        }
+    /// Returns whether the text is a path, whose words say nothing about its value.
+    fn is_read(&self) -> bool {
+        self.text.starts_with('$') && !self.text.starts_with("${")
     }
+}
+
+fn targets<'a>(arguments: &[&'a Argument]) -> Targets<'a> {
+    Targets::new(arguments.iter().map(|it| &*it.text))
 }
 
 /// Returns a caveat for each id or place in which a compensation differs from its step. Each call
@@ -52,30 +51,39 @@ pub(crate) fn disagreements(
     (step, given): &(&str, Vec<&Argument>),
     (undo, arguments): &(&str, Vec<&Argument>),
 ) -> Vec<Caveat> {
+    let (sent, kept) = (targets(given), targets(arguments));
+    // The calls may order the arguments that have no name freely.
+    let is_candidate = |it: &&Argument| {
+        if it.name.is_empty() { kept.lacks(&it.text) } else { may_name_place(&it.name) }
+    };
+    let candidates: Vec<&Argument> = given.iter().copied().filter(is_candidate).collect();
+
     let caveat = |own: &&Argument| {
         let select = |test: &dyn Fn(&Argument) -> bool| -> Vec<&Argument> {
-            given.iter().copied().filter(|it| test(it) && it.may_identify()).collect()
+            candidates.iter().copied().filter(|it| test(it)).collect()
         };
-        // Two actions may nest the same field differently, as `Item` and `Key` do in DynamoDB.
         let mut peers = select(&|it| it.path == own.path);
-        if peers.is_empty() && !own.name.is_empty() {
+        if peers.is_empty() {
+            // Two actions may nest the same field differently, as `Item` and `Key` do in DynamoDB.
             peers = select(&|it| it.name == own.name);
         }
 
         let first = *peers.first()?;
-        if own.name.is_empty() && is_reason(&own.text) {
-            return None;
-        }
-        if first.name.is_empty() {
-            // The calls may order the arguments that have no name freely.
-            if !own.may_identify() || (own.name.is_empty() && given.iter().any(|it| it.agrees(own)))
-            {
-                return None;
-            }
-        } else if first.is_directed() {
+        if first.is_directed() {
             peers.extend(select(&Argument::is_directed));
         }
-        if peers.iter().any(|it| it.agrees(own)) {
+        let may_be_place = if own.name.is_empty() {
+            if first.name.is_empty() {
+                sent.lacks(&own.text)
+            } else {
+                targets(&peers).lacks(&own.text)
+            }
+        } else {
+            is_place_name(&first.name)
+                || may_name_place(&own.name)
+                    && (own.is_read() || own.text == first.text || targets(&peers).lacks(&own.text))
+        };
+        if !may_be_place || peers.iter().any(|it| it.agrees(own)) {
             return None;
         }
 

@@ -1,5 +1,7 @@
 //! Classifies the arguments of a call by their names, or else by their texts.
 
+use std::collections::BTreeSet;
+
 use super::{FAILURE, Name, UNDO, is_in};
 
 /// The things of which a saga has its own, unlike an account or a product.
@@ -13,7 +15,11 @@ const PLACES: &str = "uuid guid sku number account wallet warehouse depot store 
 const SUFFIXES: &str = "name code";
 /// The words in the name of an id that each call may have its own value of.
 const PER_CALL: &str =
-    "trace span correlation deduplication idempotency message event attempt retry sequence";
+    "trace span correlation deduplication idempotency message attempt retry sequence";
+/// The words that end the names of values which are neither ids nor places.
+const DETAILS: &str = "reason cause error status action operation op command method function \
+    expression amount total price cost cent quantity qty count delta currency text note comment \
+    description subject memo timeout delay second ttl timestamp at";
 const DIRECTIONS: &str = "from to source target origin destination src dst sender recipient payer \
     payee debit credit";
 /// The words that, like [`FAILURE`] and [`UNDO`], describe a rollback.
@@ -30,16 +36,29 @@ pub(crate) fn is_key_name(name: &str) -> bool {
     }
 }
 
-/// Returns whether a name is that of an id or a place, on which a step and its compensation must
-/// agree.
-pub(crate) fn is_place_name(name: &str) -> bool {
-    let parsed = Name::new(name);
+/// Returns whether the noun that ends a name is in one of some lists.
+fn ends_in(name: &Name, lists: &[&str]) -> bool {
     let is_suffix = |word: &str| {
         is_in(SUFFIXES, word) || is_in(DIRECTIONS, word) || word.starts_with(char::is_numeric)
     };
-    let noun = parsed.words.iter().rfind(|word| !is_suffix(word));
-    let is_place = noun.is_some_and(|noun| is_in(IDS, noun) || is_in(PLACES, noun));
-    (is_place || Name::mentions(name, "businesskey")) && !parsed.has(PER_CALL)
+    let noun = name.words.iter().chain(&name.clause).rfind(|word| !is_suffix(word));
+    noun.is_some_and(|noun| lists.iter().any(|list| is_in(list, noun)))
+}
+
+/// Returns whether a name is known to be that of an id or a place.
+pub(crate) fn is_place_name(name: &str) -> bool {
+    let parsed = Name::new(name);
+    (ends_in(&parsed, &[IDS, PLACES]) || Name::mentions(name, "businesskey"))
+        && !parsed.has(PER_CALL)
+}
+
+/// Returns whether a name may be that of an id or a place, on which a step and its compensation
+/// must agree. Any name may, unless it is known to mean something else.
+pub(crate) fn may_name_place(name: &str) -> bool {
+    let parsed = Name::new(name);
+    !ends_in(&parsed, &[DETAILS])
+        && !parsed.has(PER_CALL)
+        && !Name::mentions(name, "statemachinearn clienttoken requesttoken")
 }
 
 /// Returns whether a name is that of one end of a transfer, which a compensation may reverse.
@@ -56,9 +75,38 @@ pub(crate) fn is_reason(text: &str) -> bool {
     is_prose && words.iter().chain(&clause).any(is_outcome)
 }
 
-/// Returns whether an argument without a name may be an id or a place. A number is usually an
-/// amount, and a URL or its path names the operation.
-pub(crate) fn may_be_place(text: &str) -> bool {
+/// Returns the parts of a text that may each be an id or a place: the segments of a URL, or else
+/// the text without a sign.
+fn segments(text: &str) -> impl Iterator<Item = &str> {
     let is_url = text.starts_with('/') || text.contains("://");
-    !is_url && !text.parse().is_ok_and(f64::is_finite) && !is_reason(text)
+    let is_flag = |it: &str| is_in("true false null", &it.to_lowercase());
+    let all = text.split(move |it| is_url && "/?&=".contains(it));
+    all.map(|it| it.trim_start_matches('-')).filter(move |it| !it.is_empty() && !is_flag(it))
+}
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|it: char| !it.is_alphanumeric()).filter(|word| !word.is_empty())
+}
+
+/// The texts of a call, for the comparison of values whose names do not say what they are.
+pub(crate) struct Targets<'a> {
+    segments: BTreeSet<&'a str>,
+    words: BTreeSet<&'a str>,
+}
+
+impl<'a> Targets<'a> {
+    pub(crate) fn new(texts: impl IntoIterator<Item = &'a str>) -> Self {
+        let segments: BTreeSet<&str> = texts.into_iter().flat_map(segments).collect();
+        Self { words: segments.iter().copied().flat_map(words).collect(), segments }
+    }
+
+    /// Returns whether a text may have an id or a place that the call lacks. A reason has none, and
+    /// neither has a key that only adds a word for undoing, as `undo-7` does to `7`.
+    pub(crate) fn lacks(&self, text: &str) -> bool {
+        let is_derived = |text: &str| {
+            words(text).any(is_reason)
+                && words(text).all(|word| self.words.contains(word) || is_reason(word))
+        };
+        segments(text).any(|it| !self.segments.contains(it) && !is_reason(it) && !is_derived(it))
+    }
 }

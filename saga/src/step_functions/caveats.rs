@@ -100,7 +100,13 @@ fn describe(kind: CaveatKind, state: &str, read: &Use) -> String {
     let clause = match kind {
         _ if read.outcome == Outcome::ObjectItems => " from an object, not from an array",
         _ if let Outcome::WrongType(expected) = &read.outcome => {
-            return format!("{state} needs {expected} at {field}, but gets another value");
+            return format!("{state} needs {expected} at {field}, but can get another value");
+        }
+        _ if let Outcome::WrongCall(count) = read.outcome => {
+            let arguments = if count == 1 { "argument" } else { "arguments" };
+            return format!(
+                "{state} calls {field} with {count} {arguments}, but there is no such function"
+            );
         }
         CaveatKind::InvalidValue => {
             return format!("{state} computes {field}, which raises an error for some values");
@@ -242,7 +248,9 @@ impl<'a> Judge<'a> {
         };
         Some(match &read.outcome {
             Outcome::PossiblyMissing => CaveatKind::PossiblyMissing,
-            Outcome::WrongType(_) | Outcome::MayRaise => CaveatKind::InvalidValue,
+            Outcome::WrongType(_) | Outcome::WrongCall(_) | Outcome::MayRaise => {
+                CaveatKind::InvalidValue
+            }
             Outcome::Constant => CaveatKind::ConstantPath,
             Outcome::Owed(Source::Limit, _) => CaveatKind::Limit,
             Outcome::Owed(Source::Expression, _) | Outcome::ObjectItems => CaveatKind::Unevaluated,

@@ -11,12 +11,15 @@
 mod conditions;
 mod evaluator;
 mod groups;
+mod kinds;
 mod missing;
 mod operands;
 mod paths;
 mod program;
 mod routes;
+mod signatures;
 mod transfer;
+mod typing;
 mod value;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,6 +27,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) use evaluator::{Need, Outcome};
 use groups::{Exit, Flow, Group};
 use program::Program;
+pub(super) use signatures::Signature;
 pub(super) use value::{Key, Source};
 
 use super::{

@@ -1,6 +1,7 @@
 //! Finds the breaches of the States Language specification that leave the control flow readable.
 
 use super::{
+    data::Signature,
     fields::is_computed,
     resource::{canonical, text},
     syntax::StateMachine,
@@ -36,10 +37,6 @@ const ERRORS: &str = "ALL TaskFailed Timeout HeartbeatTimeout Permissions Runtim
 
 /// The fields that hold a payload template.
 const TEMPLATES: [&str; 4] = ["Parameters", "ResultSelector", "ItemSelector", "Assign"];
-/// The intrinsic functions, after `States.`.
-const FUNCTIONS: &str = "Format StringToJson JsonToString Array ArrayPartition ArrayContains ArrayRange \
-    ArrayGetItem ArrayLength ArrayUnique Base64Encode Base64Decode Hash JsonMerge MathRandom MathAdd \
-    StringSplit UUID";
 
 /// The objects and lists of a state whose fields have a [`Type`] too.
 const NESTED: &str = "Retry Catch Choices And Or Not ItemProcessor Iterator ProcessorConfig \
@@ -285,9 +282,8 @@ fn check_paths(template: &Node, found: &mut Vec<(u32, String)>) {
         }
 
         let text = entry.value.as_str().unwrap_or_default().trim();
-        let function = text.strip_prefix("States.").and_then(|it| it.split_once('('));
-        if !text.starts_with('$') && !function.is_some_and(|(name, _)| has(FUNCTIONS, name.trim()))
-        {
+        let function = text.split_once('(').and_then(|(name, _)| Signature::of(name.trim()));
+        if !text.starts_with('$') && function.is_none() {
             found.push((
                 entry.line,
                 format!("{} needs a path or an intrinsic function", quoted(&entry.key)),

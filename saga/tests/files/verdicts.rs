@@ -108,6 +108,12 @@ fn a_constant_without_a_name_is_compared_if_it_may_be_a_place() {
         (r#""north", "south""#, r#""south", "north""#, false),
         (r#""PENDING""#, r#""CANCELLED""#, false),
         (r#""$.[accountId]""#, r#""The payment failed""#, false),
+        (r#""north""#, r#""north wing""#, true),
+        (r#"{"lager": "nord"}"#, r#"{"lager": "sued"}"#, true),
+        (r#""north", "$.[amount]""#, r#""$.[amount]", "south""#, true),
+        (r#""/north/hold""#, r#""/south/release""#, true),
+        (r#""/north/hold""#, r#""/north/release""#, false),
+        ("1", "2", true),
         ("1, true", "-1, false", false),
     ] {
         let [step, undo] = [step, undo].map(|rest| format!(r#""$.[orderId]", {rest}"#));

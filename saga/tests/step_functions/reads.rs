@@ -226,6 +226,9 @@ fn a_seata_compensation_is_understood_only_if_it_reads_variables_and_their_parts
     ] {
         let source = sample("seata-dotted").replace(r#""$.rentalId""#, input);
         let expected: &[_] = if is_understood { &[] } else { &[CaveatKind::Unevaluated] };
-        assert_eq!(caveat_kinds(&source), expected, "{input}");
+        // Most of these also differ from the argument of the step.
+        let mut kinds = caveat_kinds(&source);
+        kinds.retain(|it| *it != CaveatKind::OtherValue);
+        assert_eq!(kinds, expected, "{input}");
     }
 }

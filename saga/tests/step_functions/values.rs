@@ -28,6 +28,14 @@ fn only_the_ids_and_places_of_a_step_and_its_compensation_are_compared() {
         (key("Item", "$.a"), key("Key", "$$.Execution.Input.a"), false),
         (transfer("$.a", "$.b"), transfer("$.b", "$.a"), false),
         (json!({ "status": "held", "delta": 1 }), json!({ "status": "free", "delta": -1 }), false),
+        (json!({ "lager": "nord" }), json!({ "lager": "sued" }), true),
+        (json!({ "lager": 1 }), json!({ "lager": 2 }), true),
+        (json!({ "lager.$": "$.a" }), json!({ "lager.$": "$.b" }), true),
+        (json!({ "eventId": "a" }), json!({ "eventId": "b" }), true),
+        (json!({ "url": "/north/hold" }), json!({ "url": "/south/release" }), true),
+        (json!({ "url": "/north/hold" }), json!({ "url": "/north/release" }), false),
+        (json!({ ":s": "HELD", ":n": 1 }), json!({ ":s": "CANCELLED", ":n": -1 }), false),
+        (json!({ "Payload.$": "$" }), json!({ "Payload.$": "$.a" }), false),
         (json!({ "traceId": "a" }), json!({ "traceId": "b" }), false),
     ] {
         let mut definition = order(json!({}));
@@ -59,10 +67,13 @@ fn a_value_that_an_operation_may_reject_matters_after_an_effect() {
     let call = |text: &str| json!({ "Type": "Pass", "Assign": { "result.$": text } });
     let expression = |text: &str| json!({ "Type": "Pass", "Assign": { "result": text } });
     let wait = |key: &str, value: &str| json!({ "Type": "Wait", key: value });
+    let branch = json!({ "StartAt": "Item", "States": { "Item": { "Type": "Succeed" } } });
+    let map = json!({ "Type": "Map", "Items": "{% $value %}", "ItemProcessor": branch });
     for (state, wrong, right) in [
         (wait("TimestampPath", "$value"), json!("soon"), Some(json!("2030-01-31T12:00:00Z"))),
         (wait("SecondsPath", "$value"), json!(-1), Some(json!(5))),
         (wait("Seconds", "{% $value %}"), json!({}), Some(json!(5))),
+        (map, json!(1), Some(json!([1]))),
         (call("States.MathAdd(1, $value)"), json!("one"), Some(json!(1))),
         (call("States.ArrayLength($value)"), json!("a"), Some(json!(["a"]))),
         (call("States.Hash('a', $value)"), json!("SHA256"), Some(json!("SHA-256"))),
@@ -82,5 +93,62 @@ fn a_value_that_an_operation_may_reject_matters_after_an_effect() {
         };
         assert!(is_doubtful(&wrong, false) && !is_doubtful(&wrong, true), "{state}");
         assert!(right.is_none_or(|value| !is_doubtful(&value, false)), "{state}");
+    }
+}
+
+/// Returns whether the expression has a caveat after an effect, when `$value` has been assigned.
+fn is_doubtful(value: &str, expression: &str) -> bool {
+    let state = json!({ "Type": "Pass", "Assign": { "result": format!("{{% {expression} %}}") } });
+    !report(&in_jsonata(using(&json!(value), state, false))).caveats.is_empty()
+}
+
+#[test]
+fn an_expression_that_jsonata_rejects_is_a_caveat() {
+    let lines = include_str!("expressions.txt").lines().filter(|it| !it.starts_with('#'));
+    let cases = lines.flat_map(|line| {
+        let (wrong, right) = line.split_once(" | ").unwrap();
+        [(wrong, true), (right, false)]
+    });
+    let misjudged: Vec<_> =
+        cases.filter(|(text, fails)| is_doubtful("a", text) != *fails).collect();
+    assert_eq!(misjudged, []);
+}
+
+#[test]
+fn a_computed_value_keeps_its_type_in_later_states() {
+    for (value, wrong, right) in [
+        ("{% 'a' & 1 %}", "$value * 2", "$trim($value)"),
+        ("{% $string(1) %}", "$value * 2", "$trim($value)"),
+        ("{% 1 + 1 %}", "$trim($value)", "$value * 2"),
+        ("{% $split('a', ',') %}", "$sum($value)", "$join($value)"),
+        ("{% {'a': 1 = 1, 'b': 1 + 1} %}", "$value.a * 2", "$value.b * 2"),
+    ] {
+        assert!(is_doubtful(value, wrong) && !is_doubtful(value, right), "{value}");
+    }
+}
+
+#[test]
+fn an_expression_that_is_too_deep_is_a_caveat() {
+    for start in ["-", "(1 + ", "$x := ", "[1 + "] {
+        assert!(is_doubtful("a", &format!("1 + {}1", start.repeat(3_000))), "{start}");
+    }
+}
+
+#[test]
+fn an_intrinsic_function_needs_its_arguments() {
+    for (wrong, right) in [
+        ("States.UUID(1)", "States.UUID()"),
+        ("States.MathAdd(1)", "States.MathRandom(1, 2, 3)"),
+        (
+            "States.MathAdd(1, States.UUID())",
+            "States.MathAdd(1, States.ArrayLength(States.Array()))",
+        ),
+        ("States.Format('{} {}', $value)", r"States.Format('\{\} it\'s {}', $value)"),
+    ] {
+        let is_doubtful = |text: &str| {
+            let state = json!({ "Type": "Pass", "Assign": { "result.$": text } });
+            has(&using(&json!("a"), state, false), CaveatKind::InvalidValue)
+        };
+        assert!(is_doubtful(wrong) && !is_doubtful(right), "{wrong}");
     }
 }

@@ -1,64 +1,85 @@
 //! Finds the compensations that may act on something other than their request.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     comparison::Comparison,
     doubts::is_uuid,
     ledger::{Progress, Request},
-    values::{Content, Part, Set, is_position},
+    values::{Content, Set, is_position},
 };
 use crate::{
     Caution, CautionKind,
     code::recording::Intent,
     error::quoted,
-    names::{is_direction_name, is_key_name, is_place_name, is_reason, may_be_place},
+    names::{Targets, is_direction_name, is_key_name, is_place_name, is_reason, may_name_place},
 };
 
 impl Comparison<'_, '_> {
-    /// Returns a caution for each id or place in which the call and its request disagree.
-    pub(super) fn other_values(&self, request: &Request<'_>, line: u32) -> Vec<Caution> {
-        let values = self.values;
-        let (given, sent) = (self.given, values.content(request.arguments));
-        let named = |content: &Content<'_>, name: &str| -> Set {
-            values.spend(content.parts.len());
-            let parts = content.parts.iter().filter(|part| part.name == name);
-            let ids = parts.map(|part| part.value).filter(|value| content.ids.contains(value));
-            ids.filter(|value| !values.is_missing(*value)).collect()
-        };
+    /// Returns the outermost ids of each name. An argument overrides the field of an order that both
+    /// calls get.
+    fn by_name<'a>(&self, content: &Content<'a>) -> BTreeMap<&'a str, Set> {
+        let mut all = BTreeMap::new();
+        for part in content.parts.iter().filter(|part| content.ids.contains(&part.value)) {
+            let (depth, ids) = all.entry(part.name).or_insert_with(|| (part.depth, Set::new()));
+            if *depth == part.depth && !self.values.is_missing(part.value) {
+                ids.insert(part.value);
+            }
+        }
+        all.into_iter().map(|(name, (_, ids))| (name, ids)).collect()
+    }
 
-        let is_place = |part: &&Part<'_>| {
-            let is_moved = || {
-                values.overlap(&Set::from([part.value]), &sent.ids)
-                    || values.overlap(&named(sent, part.name), &given.ids)
+    fn texts<'c>(&'c self, ids: &'c Set) -> impl Iterator<Item = &'c str> {
+        let texts = ids.iter().filter_map(|id| self.values.text(*id));
+        texts.take_while(|text| self.values.spend(text.len()))
+    }
+
+    /// Returns the names and positions of the ids and places in which the call and its request
+    /// disagree.
+    fn other_places(&self, request: &Request<'_>) -> BTreeSet<String> {
+        let values = self.values;
+        let content = values.content(request.arguments);
+        let (given, sent) = (self.by_name(self.given), self.by_name(content));
+        let results = values.ids(request.outputs());
+
+        // The calls may order the arguments that have no name freely. One that names a call has
+        // selected it, and a number is compared as an amount.
+        let is_new = |ids: &Set, call: &str, other: &Targets<'_>| {
+            let ids = ids.iter().copied().filter(|id| !values.is_number(*id)).collect();
+            self.texts(&ids).any(|text| text != call && other.lacks(text))
+        };
+        let [kept, known] = [&self.given.ids, &content.ids].map(|it| Targets::new(self.texts(it)));
+        let is_replaced =
+            sent.iter().any(|(name, ids)| is_position(name) && is_new(ids, request.step, &kept));
+
+        let differs = |name: &str, own: &Set| {
+            if is_position(name) {
+                return is_replaced && is_new(own, &self.declared.name, &known);
+            }
+            let Some(theirs) = sent.get(name).filter(|_| may_name_place(name)) else {
+                return false;
             };
-            let text = values.text(part.value).unwrap_or_default();
-            values.spend(text.len());
-            if is_position(part.name) {
-                // An argument without a name may be a place, and the calls may order theirs freely.
-                // One that names the call has selected it.
-                let mut both = named(sent, part.name).into_iter().chain([part.value]);
-                both.all(|value| values.text(value).is_none_or(may_be_place))
-                    && text != self.declared.name
-                    && !is_moved()
-            } else if is_direction_name(part.name) {
-                !sent.ids.contains(&part.value) && !is_reason(text)
+            if own.is_subset(theirs) || theirs.is_subset(own) {
+                false
+            } else if is_direction_name(name) {
+                self.texts(&(own - &content.ids)).any(|text| !is_reason(text))
             } else {
-                // A part has no path, so a bare `id` may belong to anything.
-                is_place_name(part.name) && part.name != "id"
+                let lacks = |ids: &Set, others: &Set, call: &str| {
+                    let targets = Targets::new(self.texts(ids));
+                    self.texts(others).any(|text| text != call && targets.lacks(text))
+                };
+                is_place_name(name)
+                    || lacks(theirs, own, &self.declared.name) && lacks(own, theirs, request.step)
             }
         };
-        let results = values.ids(request.outputs());
-        let differs = |name: &&str| {
-            let (own, theirs) = (named(given, name), named(sent, name));
-            !own.is_empty()
-                && !theirs.is_empty()
-                && own.is_disjoint(&theirs)
-                && !values.mentions(&own, &results)
-        };
-        let places: BTreeSet<&str> =
-            given.parts.iter().filter(is_place).map(|it| it.name).collect();
+        let places = given
+            .iter()
+            .filter(|(name, own)| differs(name, own) && !values.mentions(own, &results));
+        places.map(|(name, _)| (*name).into()).collect()
+    }
 
+    /// Returns a caution for each id or place in which the call and its request disagree.
+    pub(super) fn other_values(&self, request: &Request<'_>, line: u32) -> Vec<Caution> {
         let (call, step) = (quoted(&self.declared.name), quoted(request.step));
         let caution = |name: &str| {
             let argument = match name.parse::<u16>() {
@@ -71,7 +92,7 @@ impl Comparison<'_, '_> {
             Caution::new(CautionKind::OtherValue, line, &message, "Pass both the same value")
                 .about([&self.declared.name, name])
         };
-        places.into_iter().filter(differs).map(caution).collect()
+        self.other_places(request).iter().map(|name| caution(name)).collect()
     }
 
     /// Returns a caution if the call follows a refusal, and has no key by which its service could

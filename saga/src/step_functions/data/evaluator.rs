@@ -3,8 +3,10 @@
 use std::{collections::BTreeSet, rc::Rc};
 
 use super::{
-    operands::{self, PARTIAL},
+    kinds::Kinds,
     paths::{self, MAX_LENGTH, Reference, Root},
+    signatures::Signature,
+    typing,
     value::{Key, Known, MAX_DEPTH, Shape, Source, Value},
 };
 use crate::{
@@ -13,13 +15,6 @@ use crate::{
     yaml::Node,
 };
 
-/// The functions of JSONata and those that AWS adds. Without a call, they look like variables.
-const FUNCTIONS: &str = "string length substring substringBefore substringAfter uppercase lowercase \
-    trim pad contains split join match replace base64encode base64decode encodeUrlComponent \
-    encodeUrl decodeUrlComponent decodeUrl number abs floor ceil round power sqrt random \
-    formatNumber formatBase formatInteger parseInteger sum max min average boolean not exists count \
-    append sort reverse shuffle distinct zip keys lookup spread merge sift each error assert type \
-    now millis fromMillis toMillis map filter single reduce partition range hash uuid parse";
 /// The calls that take a function as an argument.
 const HIGHER_ORDER: [&str; 7] =
     ["$map(", "$filter(", "$single(", "$reduce(", "$sift(", "$each(", "$sort("];
@@ -94,6 +89,8 @@ pub(in super::super) enum Outcome {
     ObjectItems,
     /// The value lacks the type that this phrase describes.
     WrongType(String),
+    /// No function of this name takes this number of arguments.
+    WrongCall(usize),
     /// The expression raises an error for some values.
     MayRaise,
     /// A task passes the value on.
@@ -202,28 +199,31 @@ impl Evaluator {
             return value;
         }
 
-        if depth == 0 && has_any(text, &PARTIAL) {
-            self.record(text, None, Need::Certain, Outcome::MayRaise);
+        let (kinds, doubts) = typing::infer(self, text, scope);
+        for (part, outcome) in doubts.into_iter().filter(|_| depth == 0) {
+            self.record(&part, None, Need::Certain, outcome);
         }
-        self.operation(text, scope, need, depth)
+        self.operation(text, kinds, scope, need, depth)
     }
 
-    /// Evaluates an expression that is neither a reference nor a constant.
-    fn operation(&mut self, text: &str, scope: &Scope, need: Need, depth: usize) -> Value {
+    /// Evaluates an expression of a known type that is neither a reference nor a constant.
+    fn operation(
+        &mut self,
+        text: &str,
+        kinds: Kinds,
+        scope: &Scope,
+        need: Need,
+        depth: usize,
+    ) -> Value {
         let is_guarded = has_any(text, &GUARDS) || has_any(text, &BINDINGS);
         let operand = need.max(if is_guarded { Need::Guarded } else { Need::Operand });
         let (head, items) = paths::call(text).unwrap_or_default();
-        let mut inner = |text: &str, need: Need| {
-            let value = self.expression(text, scope, need, depth + 1);
-            let index = items.iter().position(|item| std::ptr::eq(*item, text));
-            self.expect(text.trim(), &value, index.and_then(|it| operands::parameter(head, it)));
-            value
-        };
+        let mut inner = |text: &str, need: Need| self.expression(text, scope, need, depth + 1);
 
         match (head, &items[..]) {
             ("$string(" | "$number(", [only]) => {
                 inner(only, need);
-                Shape::Scalar.into()
+                Shape::Scalar(kinds).into()
             }
             ("States.StringToJson(" | "$parse(", [only]) => {
                 let value = parsed(&inner(only, need));
@@ -248,15 +248,18 @@ impl Evaluator {
                 for item in items.iter().filter(|it| !it.starts_with('\'') || is_plain(it)) {
                     inner(item, need);
                 }
-                Source::Expression.into()
+                Value::computed(kinds)
             }
-            _ if self.is_jsonata => self.operands(text, scope, operand),
+            _ if self.is_jsonata => {
+                self.operands(text, scope, operand);
+                Value::computed(kinds)
+            }
             _ => self.classify(text, None, &Value::doubtful(Source::Expression), scope, need),
         }
     }
 
     /// Reads the references of a JSONata expression whose result is not computed.
-    fn operands(&mut self, text: &str, scope: &Scope, need: Need) -> Value {
+    fn operands(&mut self, text: &str, scope: &Scope, need: Need) {
         let binds = has_any(text, &BINDINGS);
         let references: Vec<_> = paths::references(text, true).collect();
         let is_test = |(_, _, rest): &&(Reference, &str, &str)| rest.trim_start().starts_with('?');
@@ -269,16 +272,14 @@ impl Evaluator {
 
         for (reference, written, rest) in &references {
             let before = text[..text.len() - written.len() - rest.len()].trim_end();
-            let is_function =
-                expects_function(before) && FUNCTIONS.split(' ').any(|name| name == &written[1..]);
+            let is_function = expects_function(before) && Signature::of(written).is_some();
             let is_own = reference.root == Root::Variables
                 && !self.assigned.contains(&reference.path[0])
                 && (binds || is_function);
             let covers =
                 |it: &&Reference| it.root == reference.root && reference.path.starts_with(&it.path);
             if !is_own && !tested.iter().any(covers) {
-                let value = self.read(written, reference, scope, need);
-                self.expect(written, &value, operands::operand(before, rest));
+                self.read(written, reference, scope, need);
             }
         }
 
@@ -289,7 +290,6 @@ impl Evaluator {
         if references.iter().any(selects) || has_any(text, &["$lookup("]) {
             self.record(text, None, need, Outcome::Owed(Source::Indirect, Vec::new()));
         }
-        Source::Expression.into()
     }
 
     /// Returns the value of a reference without reading it, as a test for its presence does.

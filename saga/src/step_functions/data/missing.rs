@@ -41,7 +41,7 @@ pub(super) fn settle<'a>(program: &'a Program<'a>, visits: &mut [Visit]) -> Vec<
             if read.fails() {
                 let new = || Site { program, reader, read: read.clone(), failing: BTreeSet::new() };
                 sites.entry(key).or_insert_with(new).failing.insert(index);
-            } else if read.outcome != Outcome::MayRaise {
+            } else if !matches!(read.outcome, Outcome::MayRaise | Outcome::WrongType(_)) {
                 satisfied.insert(key);
             }
         }

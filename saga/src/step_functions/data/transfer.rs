@@ -2,6 +2,7 @@
 
 use super::{
     evaluator::{Evaluator, Need, Outcome, Read, Scope, Stage},
+    kinds::{ARRAY, Kinds, NUMBER, OBJECT, STRING},
     paths::{self, Root, result_path},
     program::Program,
     value::{Key, Known, Shape, Source, Value},
@@ -214,7 +215,8 @@ impl Transfer<'_> {
             self.iterable(&items.unwrap_or_else(|| effective.input.clone()), effective)
         };
 
-        let scalars = ["Index", "Key", "Source"].map(|name| (name, Shape::Scalar.into()));
+        let scalars = [("Index", NUMBER), ("Key", STRING), ("Source", STRING)]
+            .map(|(name, own)| (name, Shape::Scalar(Kinds::new(own)).into()));
         let item = items.get(&[Key::Any], false).found();
         let current = Value::object(scalars.into_iter().chain([("Value", item.clone())]));
         let outside = self.evaluator.states.clone();
@@ -243,6 +245,12 @@ impl Transfer<'_> {
     fn iterable(&mut self, items: &Value, effective: &Scope) -> Value {
         let selector = self.node.get("ItemSelector").or_else(|| self.node.get("Parameters"));
         let reads_key = selector.is_some_and(|it| canonical(it).contains("Map.Item.Key"));
+        let is_scalar = Kinds::of(items).own & (ARRAY | OBJECT) == 0;
+        if let Some(node) = self.node.get("Items").or_else(|| self.node.get("ItemsPath")) {
+            let is_typed = matches!(items, Value::Tree(Shape::Unknown(..), _));
+            let is_checked = is_scalar && (is_typed || self.evaluator.is_jsonata);
+            self.evaluator.expect(&canonical(node), items, is_checked.then_some(Type::List));
+        }
         if self.evaluator.is_jsonata || reads_key {
             return items.clone();
         }
@@ -307,7 +315,7 @@ impl Transfer<'_> {
     fn error(&self, catcher: &Catcher) -> Value {
         let name = match &catcher.errors[..] {
             [only] if !only.starts_with("States.") => Value::Text(only.as_str().into()),
-            _ => Shape::Scalar.into(),
+            _ => Shape::Scalar(Kinds::new(STRING)).into(),
         };
 
         // Only the error of the user's own code has JSON as its cause.
@@ -317,14 +325,14 @@ impl Transfer<'_> {
         let for_timeout =
             self.state.catch.iter().find(|it| errors::matched(&it.errors).contains(TIMEOUT));
         let cause = if !catcher.errors.iter().any(|it| it.starts_with("States.")) {
-            Shape::Scalar.into()
+            Shape::Scalar(Kinds::new(STRING)).into()
         } else if !self.program.tests_errors
             && for_timeout.is_some_and(|it| std::ptr::eq(it, catcher))
             && tasks.any(|(_, task)| task.timeout.is_some())
         {
             Shape::Prose.into()
         } else {
-            Value::any_of([Shape::Scalar.into(), Shape::Prose.into()])
+            Value::any_of([Shape::Scalar(Kinds::new(STRING)).into(), Shape::Prose.into()])
         };
         Value::object([("Error", name), ("Cause", cause)])
     }

@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeMap, fmt, rc::Rc};
 
+use super::kinds::Kinds;
 use crate::yaml::{self, Node};
 
 /// The depth below which nothing is known about a value. It keeps the number of values in a loop
@@ -49,6 +50,8 @@ pub(in super::super) enum Source {
 pub(super) enum Known {
     Nothing,
     Exists,
+    /// An expression has computed it.
+    Typed(Kinds),
     IsObject,
 }
 
@@ -57,7 +60,7 @@ pub(super) enum Known {
 pub(super) enum Shape {
     Object,
     Array,
-    Scalar,
+    Scalar(Kinds),
     /// A string that is not JSON.
     Prose,
     /// The value at a path of a source.
@@ -130,6 +133,11 @@ impl Value {
     /// Returns a value of a source that may not exist.
     pub(super) fn doubtful(source: Source) -> Self {
         Shape::Unknown(source, Vec::new(), Known::Nothing).into()
+    }
+
+    /// Returns the result of an expression of which only the type is known.
+    pub(super) fn computed(kinds: Kinds) -> Self {
+        Shape::Unknown(Source::Expression, Vec::new(), Known::Typed(kinds)).into()
     }
 
     /// Returns the value of a scalar that is neither a placeholder nor an expression.
@@ -283,11 +291,13 @@ impl Value {
     /// Returns one value that stands for two of the same shape.
     fn combined(&self, other: &Self) -> Option<Self> {
         let is_scalar = |it: &Self| {
-            matches!(it, Self::Text(_) | Self::Literal(_) | Self::Tree(Shape::Scalar, _))
+            matches!(it, Self::Text(_) | Self::Literal(_) | Self::Tree(Shape::Scalar(_), _))
         };
         match (self, other) {
             _ if self == other => Some(self.clone()),
-            _ if is_scalar(self) && is_scalar(other) => Some(Shape::Scalar.into()),
+            _ if is_scalar(self) && is_scalar(other) => {
+                Some(Shape::Scalar(Kinds::of(self) | Kinds::of(other)).into())
+            }
             (Self::Tree(shape, own), Self::Tree(same, others)) if shape == same => {
                 let both = |key: &Key| Self::any_of([self, other].map(|it| it.field(key, false)));
                 let keys = own.keys().chain(others.keys().filter(|key| !own.contains_key(key)));

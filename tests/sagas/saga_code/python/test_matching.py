@@ -15,6 +15,7 @@ SHARED = "steps={reserve: release, charge: release}, errors={release: []}"
 WALLET = "steps={debit: credit}, errors={credit: []}"
 ALERTS = "steps={charge: None}, handovers=[ticket], errors={ticket: []}"
 REPEATS = "accepted=[finding('repeated-request', reserve, reason='The items are equal')]"
+ONLY_OTHER_VALUE = r"^\['caution other-value'\]$"
 BODY = """
 def debit(wallet, amount, key=None): ...
 def credit(wallet, amount, key=None): ...
@@ -70,7 +71,7 @@ class Matching(unittest.TestCase):
         forms = ("paid", "{'payment': {'id': paid}}", "f'/charges/{paid}'", "paid, key", "None", "'card', paid")
         cases = {f"release(key); refund({it})": "lost-input" for it in forms}
         self.expect("paid = charge('card'); reserve(key)", STEPS, cases)
-        self.expect("reserve(1)", ITEMS, {"release(key, None)": "pass"})
+        self.expect("reserve(key)", ITEMS, {"release(key, None)": "pass"})
 
     def test_a_value_of_another_step_is_a_gap(self):
         cases = {f"release('bob', 100); refund({it})": "gets a value of `reserve`" for it in ("held", "'bob', 100")}
@@ -78,10 +79,10 @@ class Matching(unittest.TestCase):
 
     def test_an_unrelated_key_is_a_gap(self):
         self.expect("import uuid; held = str(uuid.uuid4()); reserve(held)", ITEMS, {
-            "release(held)": "pass", "release(key)": "pass", "release(str(uuid.uuid4()))": "gets another id",
+            "release(held)": "pass", "release(key)": ONLY_OTHER_VALUE, "release(str(uuid.uuid4()))": "gets another id",
         })
         self.expect("reserve({'order_id': key + ':do'})", ITEMS, {
-            "release({'order_id': key + ':undo'})": r"^\['caution other-value'\]$",
+            "release({'order_id': key + ':undo'})": ONLY_OTHER_VALUE,
             "release({'order_id': 'ann'})": "gets another id",
         })
 
@@ -91,6 +92,17 @@ class Matching(unittest.TestCase):
         options = f"steps={{{step}: (undo := {undo})}}, errors={{undo: []}}"
         for given, cases in {
             "'north'": {"'north'": "pass", "'south'": "other-value", "'south wing'": "other-value"},
+            "'east'": {"'east wing'": "other-value", "'east:undo'": "pass", "'east', 'at once'": "pass"},
+            "'east wing'": {"'east'": "other-value"},
+            "'north', 'box'": {"'box', 'south'": "other-value", "'box', 'north'": "pass"},
+            "f'{key}:north'": {"f'{key}:south'": "other-value"},
+            "'/north/hold'": {"'/south/release'": "other-value", "f'/north/{key}/release'": "pass"},
+            "lager='nord'": {"lager='sued'": "other-value", "lager='nord'": "pass"},
+            "lager=1": {"lager=2": "other-value"},
+            "{'id': 'north'}": {"{'id': 'south'}": "other-value"},
+            "{'site': 'a'}, site='a'": {"{'site': 'a'}, site='b'": "other-value"},
+            "sites=['a', 'b']": {"sites=['a', 'c']": "other-value", "sites=['b', 'a']": "pass"},
+            "note='a', eilig=True": {"note='b', eilig=False": "pass"},
             "'PENDING'": {"'CANCELLED'": "pass", "f'order {key} timed out'": "pass", "'payment_failed'": "pass"},
             "to='paid'": {"to='refunded'": "pass", "to='bob'": "other-value"},
             "seat='a'": {"seat='b'": "other-value"},
@@ -101,7 +113,7 @@ class Matching(unittest.TestCase):
 
     def test_the_key_of_another_attempt_is_a_gap(self):
         self.expect("reserve(key, 'try-1')", ITEMS, {
-            "release(key, 'try-2')": "gets another id", "release(key, 'undo-2')": "pass",
+            "release(key, 'try-2')": "gets another id", "release(key, 'undo-2')": ONLY_OTHER_VALUE,
         })
 
     def test_a_named_key_identifies_a_refused_request(self):
