@@ -171,10 +171,8 @@ impl Report {
         let mut peak = 0;
         loop {
             let searches = if threads > 1 { job.planned_searches() } else { Vec::new() };
-            if !searches.is_empty()
-                && let Some(held) = threads::run(&mut job, &searches, threads, &mut show)
-            {
-                peak = peak.max(held);
+            if !searches.is_empty() {
+                peak = peak.max(threads::run(&mut job, &searches, threads, &mut show));
             } else if job.advance(SLICE) {
                 break;
             }

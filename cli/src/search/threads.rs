@@ -1,8 +1,9 @@
 //! Runs the searches of a full check on several threads. The job takes their results in the order of
 //! its plan, so the number of threads changes only the time.
 //!
-//! Each search may use the whole memory limit, or its result would depend on the others. So once they
-//! hold a part of that limit together, all but the first are abandoned, and start again later.
+//! Each search may use the whole memory limit, or its result would depend on the others. An allocator
+//! also keeps the memory that a thread has freed for that thread. So once the threads hold a part of the
+//! limit together, they abandon their searches, and the main thread runs the first of those alone.
 
 use std::{
     collections::BTreeMap,
@@ -19,11 +20,13 @@ use coordinator_checker::Progress;
 use coordinator_engine::explore::PlannedSearch;
 use coordinator_explain::job::Job;
 
+use crate::progress::SLICE;
+
 /// Each thread holds a search in memory, and a few searches take most of the time.
 const MAX_THREADS: usize = 4;
-/// The searches may hold one part in this many of the memory limit together. The margin is for
-/// memory that an abandoned search frees, but that the allocator keeps for its thread.
-const SHARED_PART: u64 = 8;
+/// The threads may hold one part in this many of the memory limit together. With the default
+/// limits, few searches need more.
+const SHARED_PART: u64 = 6;
 /// The stack of the main thread on Linux, on which a single search runs.
 const STACK: usize = 8 << 20;
 /// The longest time between two reports of progress.
@@ -34,20 +37,20 @@ pub(crate) fn available() -> usize {
     thread::available_parallelism().map_or(1, NonZero::get).min(MAX_THREADS)
 }
 
-/// Runs planned searches until the job has taken them all, has changed its plan, or needs one that was
+/// Runs planned searches until the job has taken them all, has changed its plan, or has run one that was
 /// abandoned. `show` gets the number of states in the searches that the job has not taken yet.
 ///
-/// Returns the most bytes that the searches held together, or `None` if the job has taken none.
+/// Returns the most bytes that the threads held together.
 pub(super) fn run(
     job: &mut Job,
     searches: &[PlannedSearch],
     threads: usize,
     mut show: impl FnMut(&Job, u64),
-) -> Option<u64> {
+) -> u64 {
     let (next, is_wanted) = (AtomicUsize::new(0), AtomicBool::new(true));
     let states: Vec<_> = searches.iter().map(|_| AtomicU64::new(0)).collect();
     let bytes: Vec<_> = searches.iter().map(|_| AtomicU64::new(0)).collect();
-    let (first, peak) = (AtomicUsize::new(0), AtomicU64::new(0));
+    let peak = AtomicU64::new(0);
     let shared = job.query().limits().bytes / SHARED_PART;
     let (sender, results) = mpsc::channel();
 
@@ -57,9 +60,8 @@ pub(super) fn run(
         let held = bytes.iter().map(|it| it.load(Relaxed)).sum();
         peak.fetch_max(held, Relaxed);
 
-        if held > shared && place != first.load(Relaxed) {
-            next.store(searches.len(), Relaxed);
-            return false;
+        if held > shared {
+            is_wanted.store(false, Relaxed);
         }
         is_wanted.load(Relaxed)
     };
@@ -72,21 +74,25 @@ pub(super) fn run(
         }
     };
 
+    let is_next = |job: &Job, place: usize| {
+        place < searches.len() && job.planned_searches().first() == searches.get(place)
+    };
+
+    let mut taken = 0;
     thread::scope(|scope| {
         for _ in 0..threads {
             let sender = sender.clone();
             let thread = thread::Builder::new().stack_size(STACK);
-            // If no thread can start, the job runs its searches itself.
+            // If no thread can start, the main thread runs the searches.
             let _ = thread.spawn_scoped::<_, Option<()>>(scope, || work(sender));
         }
         drop(sender);
 
-        let (mut early, mut taken) = (BTreeMap::new(), 0);
-        while taken < searches.len() && job.planned_searches().first() == searches.get(taken) {
+        let mut early = BTreeMap::new();
+        while is_next(job, taken) {
             if let Some(finished) = early.remove(&taken) {
                 job.adopt(finished);
                 taken += 1;
-                first.store(taken, Relaxed);
                 continue;
             }
             match results.recv_timeout(INTERVAL) {
@@ -98,7 +104,11 @@ pub(super) fn run(
         }
         is_wanted.store(false, Relaxed);
     });
-    (first.into_inner() > 0).then(|| peak.into_inner())
+
+    while is_next(job, taken) && !job.advance(SLICE) {
+        show(job, 0);
+    }
+    peak.into_inner()
 }
 
 #[cfg(test)]
@@ -113,9 +123,9 @@ mod tests {
         let mut job = builder.set(limit.0, limit.1).unwrap().start().unwrap();
         let mut peak = 0;
         while let searches = job.planned_searches()
-            && let Some(held) = run(&mut job, &searches, threads, |_, _| {})
+            && !searches.is_empty()
         {
-            peak = peak.max(held);
+            peak = peak.max(run(&mut job, &searches, threads, |_, _| {}));
         }
         job.finish();
         (job, peak)
@@ -134,10 +144,11 @@ mod tests {
     }
 
     #[test]
-    fn the_threads_share_the_memory_limit() {
-        let [(alone, _), (helped, peak)] = [0, 4]
+    fn a_search_that_needs_the_whole_memory_limit_leaves_the_threads() {
+        let [(alone, _), (helped, peak)] = [0, 2]
             .map(|threads| checked("protocol: 2pc\nparticipants: 12", ("memory", "16"), threads));
         assert_eq!(helped.report(), alone.report());
-        assert!((8 << 20..20 << 20).contains(&peak), "{peak} bytes");
+        assert!(helped.report().check.search.bytes > 12 << 20);
+        assert!((1..12 << 20).contains(&peak), "{peak} bytes");
     }
 }

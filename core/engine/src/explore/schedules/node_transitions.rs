@@ -167,11 +167,8 @@ impl NodeTransitions {
         // The heap allocations of nodes and changes are estimated to double their size.
         let nodes = self.nodes.len() * size_of::<NodeView>();
         let changes = self.changes.capacity() * size_of::<Change>();
-        // The processes hold a second copy of the facts, and a state with many facts has about as
-        // much in small allocations of its own.
-        let facts = 3 * self.fact_bytes as u64;
         self.processes.borrow().bytes()
-            + facts
+            + self.fact_bytes as u64
             + 2 * (nodes + changes) as u64
             + self.happenings.bytes()
             + self.memo.bytes()

@@ -26,6 +26,7 @@ use crate::{
         replay::{self, Plan, rival_flush},
     },
     fault::{Budget, Fault},
+    heap,
     program::{self, AttemptHorizons, Reached, SetupExt, wire::EXTERNAL},
     scenario::{Invalid, Scenario},
     world::{Action, Node, World},
@@ -113,9 +114,9 @@ impl<P: Runnable> Local<P> {
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(in crate::explore) struct ProcessesOf<P: Runnable> {
     nodes: Interner<Local<P>>,
-    /// The size of the logs, pending work and pending effects of all states, which a protocol may
-    /// let grow without a bound.
-    log_bytes: u64,
+    /// The size of the logs, facts, pending work and pending effects of all states, which a protocol
+    /// may let grow without a bound.
+    owned_bytes: u64,
     horizons: AttemptHorizons,
     repeat_rule: RepeatRule,
     /// Whether [repeated work](super::repeated_work) is limited, which is sound only in a proof of
@@ -139,7 +140,7 @@ impl<P: Runnable> ProcessesOf<P> {
     ) -> SharedProcesses {
         Rc::new(RefCell::new(Self {
             nodes: Interner::new(),
-            log_bytes: 0,
+            owned_bytes: 0,
             horizons: setup.attempt_horizons(),
             repeat_rule: RepeatRule::new(setup, budget),
             caps_work: budget.unbounded && !setup.is_built_in(),
@@ -165,12 +166,13 @@ impl<P: Runnable> ProcessesOf<P> {
         let records = size_of_val(local.node.log.records())
             + local.node.running.as_ref().map_or(0, |it| size_of_val(&*it.work));
         let queued = local.node.running.as_ref().map_or(0, |it| it.queue.len());
-        let records = records + queued * size_of::<Effect<P::Message, P::Record>>();
+        let effects = queued * size_of::<Effect<P::Message, P::Record>>();
+        let owned = records + effects + heap::of(&local.node.status.facts);
 
         // Only a new state adds to the memory in use.
         let known = self.nodes.len();
         let number = self.nodes.number(local);
-        self.log_bytes += (records * (self.nodes.len() - known)) as u64;
+        self.owned_bytes += (owned * (self.nodes.len() - known)) as u64;
         number
     }
 
@@ -405,7 +407,7 @@ impl<P: Runnable> Processes for ProcessesOf<P> {
 
     fn bytes(&self) -> u64 {
         // The heap allocations of states are estimated to double their size.
-        2 * (self.nodes.bytes() + self.log_bytes) + self.envelopes.bytes()
+        2 * (self.nodes.bytes() + self.owned_bytes) + self.envelopes.bytes()
     }
 }
 
