@@ -6,6 +6,7 @@ use crate::{
     Halt, Limit, Rule, Value,
     code::{Expr, ExprKind, Operator},
     limit::{MAX_MEMBERS, MAX_OPERATIONS},
+    margins::Margin,
 };
 
 /// Everything that an expression can read.
@@ -18,6 +19,8 @@ pub(crate) struct Scope<'a> {
     pub(crate) running: &'a [usize],
     /// The indices of the values that have been read.
     pub(crate) reads: Vec<usize>,
+    /// The comparisons of numbers so far.
+    pub(crate) margins: Vec<Margin>,
     /// The members that the enclosing filters are testing.
     pub(crate) members: Vec<Value>,
     /// The work done so far, which nested filters multiply.
@@ -61,7 +64,9 @@ impl Scope<'_> {
                 Value::Bool(self.test(left)? && self.test(right)?)
             }
             ExprKind::Binary(operator, left, right) => {
-                binary(expr, *operator, &self.value(left)?, &self.value(right)?)?
+                let (left, right) = (self.value(left)?, self.value(right)?);
+                self.margins.extend(Margin::new(expr.span, *operator, &left, &right));
+                binary(expr, *operator, &left, &right)?
             }
         };
 

@@ -7,6 +7,7 @@ use crate::{
     code::{Op, OpKind, Request},
     evaluate::Scope,
     limit::MAX_BRANCHES,
+    margins::Margin,
 };
 
 /// A handler with its arguments: an event, a request, or one instance of a job.
@@ -74,8 +75,9 @@ pub struct Advance {
     pub stop: Stop,
     /// The line of the effect.
     pub line: u32,
-    /// The blocks that ran, and the [`Design::skip_of`] each that a test skipped.
+    /// The blocks that ran.
     pub(crate) blocks: Vec<usize>,
+    pub(crate) margins: Vec<Margin>,
     pub(crate) operations: usize,
 }
 
@@ -99,13 +101,6 @@ impl Design {
 
     pub(crate) fn next_op(&self, frame: &Frame) -> &Op {
         &self.handler_of(&frame.message).code[frame.next]
-    }
-
-    /// Returns the index that records that a test skipped the block which starts with `op`. Such
-    /// indices follow those of the blocks.
-    pub(crate) fn skip_of(&self, op: &Op) -> Option<usize> {
-        let OpKind::Block(index) = op.kind else { return None };
-        Some(self.blocks.len() + index)
     }
 
     /// Returns a message as it is shown, such as `PLACED(A)`.
@@ -179,14 +174,11 @@ impl Design {
         while let Some(mut path) = open.pop() {
             path.scope.operations = total;
             let (stop, line) = loop {
-                let at = path.next;
-                let op = &handler.code[at];
+                let op = &handler.code[path.next];
                 if !has_turn && needs_turn(&op.kind, handler, role) {
                     break (Stop::Pause, op.span.at.line);
                 } else if let Some(stop) = path.execute(op, &mut open)? {
                     break (stop, op.span.at.line);
-                } else if matches!(op.kind, OpKind::If { .. }) && path.next != at + 1 {
-                    path.blocks.extend(self.skip_of(&handler.code[at + 1]));
                 }
             };
             if found.len() + open.len() >= MAX_BRANCHES {
@@ -206,6 +198,7 @@ impl Design {
                 stop,
                 line,
                 blocks,
+                margins: scope.margins,
                 operations,
             });
         }
@@ -272,6 +265,8 @@ impl Path<'_> {
             OpKind::Either(branches) => {
                 for (index, &next) in branches.iter().enumerate().skip(1).rev() {
                     let mut other = Self { next, ..self.clone() };
+                    // The first branch reports them.
+                    other.scope.margins = Vec::new();
                     other.choices.push((op.span.at.line, index));
                     open.push(other);
                 }

@@ -10,6 +10,7 @@ use crate::{
     Act, ActKind, Advance, Assumption, Design, Frame, Halt, Limit, Message, Stop, Timeout, Value,
     code::{Op, OpKind},
     limit::{LATE_COPIES, MAX_BRANCHES, MAX_OPERATIONS},
+    margins::Margin,
 };
 
 /// The origin of the first handler in a call stack.
@@ -84,6 +85,7 @@ pub(crate) struct Move<'a> {
     /// The outcomes whose stack can still run without the turn.
     open: Vec<(Outcome, Stack)>,
     pub(crate) outcomes: Vec<Outcome>,
+    pub(crate) margins: Vec<Margin>,
     pub(crate) operations: usize,
 }
 
@@ -94,7 +96,13 @@ impl<'a> Move<'a> {
         values: &[Value],
         last_run: u32,
     ) -> Result<Self, Halt> {
-        let mut this = Self { design, open: Vec::new(), outcomes: Vec::new(), operations: 0 };
+        let mut this = Self {
+            design,
+            open: Vec::new(),
+            outcomes: Vec::new(),
+            margins: Vec::new(),
+            operations: 0,
+        };
         let mut start = Outcome { last_run, ..Outcome::default() };
 
         let frame = &stack.top().1;
@@ -165,7 +173,8 @@ impl<'a> Move<'a> {
                 outcome.acts.extend(advance.acts(role, *run, outcome.last_run));
             }
 
-            let Advance { frame, values: after, stop, line, blocks, operations, .. } = advance;
+            let Advance { frame, values: after, stop, line, blocks, margins, operations, .. } =
+                advance;
             *stack.top_mut() = frame;
             self.operations +=
                 operations + outcome.stacks.iter().chain([&stack]).map(Stack::cost).sum::<usize>();
@@ -176,6 +185,7 @@ impl<'a> Move<'a> {
             }
 
             outcome.blocks.extend(blocks);
+            self.margins.extend(margins);
             if values.is_some() {
                 outcome.values = Some(after);
             }

@@ -3,7 +3,7 @@
 use alloc::{format, string::String, vec::Vec};
 use core::fmt;
 
-use crate::{Act, Limit, Message, Value, limit::COPIES, words::list_distinct};
+use crate::{Act, Limit, Margins, Message, Value, limit::COPIES, words::list_distinct};
 
 /// The result of [`Design::search`](crate::Design::search). It is a pass only if every rule holds.
 #[derive(Clone, Debug)]
@@ -26,11 +26,8 @@ pub struct Report {
     pub notes: Vec<Note>,
     /// The bounds that cut off a run.
     pub cutoffs: Cutoffs,
-    /// The lines of the `if` and `when` tests that were never true or never false.
-    pub one_sided: Vec<u32>,
-    /// The distance between the lowest and the highest value of each number that is read, and
-    /// between the sizes of each such set, in total. It grows if a search reaches further values.
-    pub spread: u64,
+    /// How far the comparisons of numbers were from changing their results.
+    pub margins: Margins,
 }
 
 /// Whether each bound of a search has cut off a run.
@@ -42,6 +39,8 @@ pub struct Cutoffs {
     pub merged_events: bool,
     /// A call could not become late, because too many identical calls were.
     pub late_calls: bool,
+    /// The most overlapping runs that were searched to the end, if a search with more was not.
+    pub runs: Option<usize>,
 }
 
 /// The status of a rule over all runs.

@@ -68,6 +68,7 @@ impl Design {
             cutoffs.late_calls.then(|| {
                 format!("lets at most {} identical calls be late at once", self.late_copies)
             }),
+            cutoffs.runs.map(|runs| format!("covers at most {runs} overlapping runs")),
         ];
         let bounds = list_distinct(bounds.into_iter().flatten());
         let bounds = if bounds.is_empty() { bounds } else { format!(" It {bounds}.") };

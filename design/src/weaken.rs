@@ -22,7 +22,7 @@ use self::{
     syntax::{Syntax, Written},
     text::Text,
 };
-use crate::{Cutoffs, Design};
+use crate::{Cutoffs, Design, Trigger, words::list_distinct};
 
 /// A design that has been rewritten to promise less.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -69,6 +69,15 @@ impl Weakening {
     }
 }
 
+/// One way in which runs overlap, at several sizes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Overlaps {
+    /// The design with one run fewer than as written, if it has several as written.
+    pub one: Option<Weakening>,
+    /// The designs with three runs, four, and so on.
+    pub more: Vec<Weakening>,
+}
+
 /// A way in which real code is often weaker than its design.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Weakness {
@@ -88,48 +97,85 @@ impl Design {
         let text = Text::new(&self.source);
         let syntax = Syntax::new(self, &text);
 
+        let single = || syntax.handlers.iter().filter(|job| !jobs::has_workers(job));
         let mut found = Vec::new();
-        found.extend(syntax.handlers.iter().filter_map(|job| jobs::overlap(job, &text, 2)));
+        found.extend(single().filter_map(|job| jobs::overlap(job, &text, 2)));
         found.extend(mixed::weakening(&syntax, &text));
         found.extend(syntax.handlers.iter().filter_map(|job| jobs::loss(&syntax, job, &text)));
-        found.extend(syntax.handlers.iter().filter_map(|job| compound(&syntax, job, &text)));
+        found.extend(single().filter_map(|job| compound(&syntax, job, &text)));
         found.extend(query::weakening(&syntax, &text));
-        found.extend(
-            syntax.handlers.iter().filter_map(|job| query::with_workers(&syntax, &text, job, 2)),
-        );
+        found.extend(single().filter_map(|job| query::with_workers(&syntax, &text, job, 2)));
         found
     }
 
-    /// Returns a weakening for each way in which more than two runs can overlap: each repeating
-    /// job, and the copies of messages if `cutoffs` has their bound. The latter concerns the test
-    /// at `line`. The order does not depend on `runs`.
-    pub fn overlaps(&self, runs: usize, cutoffs: Cutoffs, line: u32) -> Vec<Weakening> {
+    /// Returns each way in which up to `most` runs can overlap: each repeating job, and the copies
+    /// of messages if `cutoffs` has their bound.
+    pub fn overlaps(&self, most: usize, cutoffs: Cutoffs) -> Vec<Overlaps> {
         let text = Text::new(&self.source);
         let syntax = Syntax::new(self, &text);
-        let of_jobs = syntax.handlers.iter().filter_map(|job| {
-            query::with_workers(&syntax, &text, job, runs)
-                .or_else(|| jobs::overlap(job, &text, runs))
-        });
+        let of_job = |job| {
+            let size = |runs| {
+                query::with_workers(&syntax, &text, job, runs)
+                    .or_else(|| jobs::overlap(job, &text, runs))
+            };
+            let one = if jobs::has_workers(job) { size(1) } else { None };
+            Some(Overlaps { one, more: (3..=most).map(size).collect::<Option<_>>()? })
+        };
 
-        let copies = (cutoffs.event_copies || cutoffs.late_calls).then(|| Weakening {
+        let copies = (cutoffs.event_copies || cutoffs.late_calls).then(|| Overlaps {
+            one: Some(self.with_copies(1)),
+            more: (3..=most).map(|runs| self.with_copies(runs)).collect(),
+        });
+        syntax.handlers.iter().filter_map(of_job).chain(copies).collect()
+    }
+
+    /// Returns the weakening in which two runs of each repeating job overlap, if there are several
+    /// such jobs.
+    pub fn joint_overlap(&self) -> Option<Weakening> {
+        let (mut names, mut steps) = (Vec::new(), Vec::<Weakening>::new());
+        for index in 0..self.handlers.len() {
+            let design =
+                Self::parse(steps.last().map_or(&self.source, |step| &step.source)).ok()?;
+            let text = Text::new(&design.source);
+            let syntax = Syntax::new(&design, &text);
+            let job = syntax.handlers.iter().find(|job| job.index == index);
+            if let Some(job) = job.filter(|job| !jobs::has_workers(job))
+                && let Some(step) = jobs::overlap(job, &text, 2)
+            {
+                names.push(format!("“{}”", job.handler.name));
+                steps.push(step);
+            }
+        }
+
+        let last = steps.pop().filter(|_| !steps.is_empty())?;
+        Some(Weakening {
+            condition: format!("two runs each of {} overlap", list_distinct(names.into_iter())),
+            legend: Some("An added parameter tells the two runs of each job apart.".into()),
+            ..last
+        })
+    }
+
+    fn with_copies(&self, copies: usize) -> Weakening {
+        let receivers = || self.handlers.iter().filter(|handler| handler.trigger == Trigger::On);
+        Weakening {
             weakness: Weakness::Overlap,
-            line,
-            condition: format!("up to {runs} copies of an event or a late call are handled at once"),
+            line: receivers().next().map_or(1, |handler| handler.line),
+            condition: format!("up to {copies} copies of an event or a late call are handled at once"),
             legend: None,
-            advice: "Make the handler safe to run several times at once, for example by testing and writing in one \
-                     `transaction`."
-                .into(),
+            advice: format!(
+                "Make the handler safe to run several times at once, for example by {}.",
+                jobs::remedy(receivers())
+            ),
             assumption: Some(
                 "If your system has no such copies, add `assume one worker` to the receiver of the event, or \
                  `assume no late calls` to the caller."
                     .into(),
             ),
             source: self.source.clone(),
-            copies: Some(runs),
+            copies: Some(copies),
             parts: Vec::new(),
             is_compound: false,
-        });
-        of_jobs.chain(copies).collect()
+        }
     }
 }
 

@@ -220,6 +220,7 @@ impl<'a> Graph<'a> {
                 let mut scope = rule.scope(&values);
                 *is_false = !scope.test(&rule.condition)?;
                 self.parts.spend(OPERATION * scope.operations);
+                self.parts.note(scope.margins);
             }
             self.worlds[world as usize].is_within_limits =
                 !self.caps_numbers || self.note_values(state);

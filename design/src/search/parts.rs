@@ -11,6 +11,7 @@ use super::{
 use crate::{
     Design, Halt, Limit, Message, Origin, Trigger, Value,
     evaluate::{Scope, members},
+    margins::Margin,
     moves::{self, Move, Outcome, Stack},
 };
 
@@ -91,6 +92,13 @@ impl<'a> Parts<'a> {
         self.work = self.work.saturating_add(work);
     }
 
+    /// Adds margins to the coverage.
+    pub(super) fn note(&mut self, margins: Vec<Margin>) {
+        for margin in margins {
+            self.bytes += if self.coverage.margins.insert(margin) { 48 } else { 0 };
+        }
+    }
+
     /// Lowers the limit on memory so that only a part of the reserve is left.
     pub(super) fn stop_growing(&mut self) {
         self.limits.bytes = self.limits.bytes.min(self.bytes + self.bytes / 32);
@@ -133,7 +141,6 @@ impl<'a> Parts<'a> {
         let (id, is_new) = self.values.intern(values);
         if is_new {
             self.bytes += bytes(values);
-            self.coverage.note_values(role, values);
         }
         id
     }
@@ -207,6 +214,7 @@ impl<'a> Parts<'a> {
 
         let found = Move::of(self.design, &self.stacks[stack], &self.values[values], 0)?;
         self.spend(OPERATION * found.operations);
+        self.note(found.margins);
         let role = self.summary(stack).active_role;
         let changes: Rc<[_]> =
             found.outcomes.into_iter().map(|outcome| self.number_outcome(role, outcome)).collect();
@@ -243,15 +251,12 @@ impl<'a> Parts<'a> {
         for (index, handler) in self.design.handlers.iter().enumerate() {
             let is_kept = self.slice.is_none_or(|slice| slice.has_handler(index));
             if handler.role == role && handler.trigger != Trigger::On && is_kept {
-                let instances = self.design.instances_in(index, &mut scope)?;
-                if let Some(skip) = self.design.skip_of(&handler.code[0]) {
-                    self.coverage.ran[skip] |= instances.is_empty();
-                }
-                found.extend(instances);
+                found.extend(self.design.instances_in(index, &mut scope)?);
             }
         }
 
         self.spend(OPERATION * scope.operations);
+        self.note(scope.margins);
         found.retain(|job| self.starts(job));
 
         self.bytes += 64 + 4 * found.len();

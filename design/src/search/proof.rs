@@ -191,6 +191,7 @@ impl<'a> Proof<'a> {
             let mut scope = rule.scope(&self.values(&row));
             is_false |= !scope.test(&rule.condition).map_err(|_| Unfinished::Halted)?;
             self.room.take(scope.operations).ok_or(Unfinished::Halted)?;
+            self.coverage.margins.extend(scope.margins);
         }
         Ok(is_false)
     }

@@ -1,20 +1,20 @@
 //! The findings of one or more searches of a design, and the report that follows from them.
 
-use alloc::{collections::BTreeMap, vec, vec::Vec};
+use alloc::{collections::BTreeSet, vec, vec::Vec};
 
 use coordinator_lab::Diagnostic;
 
 use super::{graph::Graph, limits::SearchProgress, table::Id};
 use crate::{
-    Cutoffs, Design, Doubt, Halt, Limit, Note, Report, RuleKind, Ruling, Value, code::OpKind,
+    Cutoffs, Design, Doubt, Halt, Limit, Margins, Note, Report, RuleKind, Ruling, code::OpKind,
+    margins::Margin,
 };
 
 /// The code and the faults that a search has tried.
 pub(super) struct Coverage {
-    /// Whether each block has run, and then whether a test has skipped each.
+    /// Whether each block has run.
     pub(super) ran: Vec<bool>,
-    /// The lowest and the highest value of each number, or size of each set, by role and index.
-    ranges: BTreeMap<(usize, usize), (i64, i64)>,
+    pub(super) margins: BTreeSet<Margin>,
     /// Whether faults were withheld because copies of an event had piled up.
     pub(super) was_crowded: bool,
     pub(super) cutoffs: Cutoffs,
@@ -23,57 +23,15 @@ pub(super) struct Coverage {
 impl Coverage {
     pub(super) fn none(design: &Design) -> Self {
         Self {
-            ran: vec![false; 2 * design.blocks.len()],
-            ranges: BTreeMap::new(),
+            ran: vec![false; design.blocks.len()],
+            margins: BTreeSet::new(),
             was_crowded: false,
             cutoffs: Cutoffs::default(),
         }
     }
 
-    pub(super) fn note_values(&mut self, role: usize, values: &[Value]) {
-        for (index, value) in values.iter().enumerate() {
-            let size = match value {
-                Value::Number(number) => *number,
-                // A set has far fewer members than the fallback.
-                Value::Set(members) => members.len().try_into().unwrap_or(i64::MAX),
-                _ => continue,
-            };
-            self.widen((role, index), (size, size));
-        }
-    }
-
-    fn widen(&mut self, value: (usize, usize), (low, high): (i64, i64)) {
-        let range = self.ranges.entry(value).or_insert((low, high));
-        *range = (range.0.min(low), range.1.max(high));
-    }
-
-    /// Returns [`Report::spread`].
-    fn spread(&self, design: &Design) -> u64 {
-        let unread = design.unread();
-        let ranges = self.ranges.iter().filter(|(value, _)| !unread.contains(value));
-        ranges.map(|(_, (low, high))| high.abs_diff(*low)).fold(0, u64::saturating_add)
-    }
-
-    /// Returns [`Report::one_sided`].
-    fn one_sided(&self, design: &Design) -> Vec<u32> {
-        let mut lines = Vec::new();
-        for handler in &design.handlers {
-            let guard = handler.guard.iter().map(|guard| (guard.span, &handler.code[0]));
-            let pairs = handler.code.iter().zip(&handler.code[1..]);
-            let tests = pairs.filter(|(op, _)| matches!(op.kind, OpKind::If { .. }));
-            for (span, body) in guard.chain(tests.map(|(test, body)| (test.span, body))) {
-                if let (OpKind::Block(block), Some(skip)) = (&body.kind, design.skip_of(body))
-                    && !(self.ran[*block] && self.ran[skip])
-                {
-                    lines.push(span.at.line);
-                }
-            }
-        }
-        lines
-    }
-
     pub(super) fn add(&mut self, other: &Self) {
-        other.ranges.iter().for_each(|(&value, &range)| self.widen(value, range));
+        self.margins.extend(&other.margins);
         self.ran.iter_mut().zip(&other.ran).for_each(|(ran, other)| *ran |= other);
         self.was_crowded |= other.was_crowded;
         self.cutoffs.event_copies |= other.cutoffs.event_copies;
@@ -221,8 +179,7 @@ impl<'a> Tally<'a> {
             notes.insert(0, Note::Crowded);
         }
 
-        let one_sided = self.coverage.one_sided(self.design);
-        let spread = self.coverage.spread(self.design);
+        let margins = Margins::new(&self.design.source, &self.coverage.margins);
         let Self {
             states, total_states, slices, rulings, coverage: Coverage { cutoffs, .. }, ..
         } = self;
@@ -235,8 +192,7 @@ impl<'a> Tally<'a> {
             advice: None,
             notes,
             cutoffs,
-            one_sided,
-            spread,
+            margins,
         }
     }
 

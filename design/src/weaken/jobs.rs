@@ -9,7 +9,7 @@ use super::{
 };
 use crate::{
     Assumption, Handler, RuleKind, Trigger,
-    code::{Expr, ExprKind, OpKind, Operator},
+    code::{Expr, ExprKind, Op, OpKind, Operator},
 };
 
 /// Lets a repeating job overlap itself, if its runs can interleave.
@@ -17,14 +17,14 @@ pub(super) fn overlap(job: &Written<'_>, text: &Text<'_>, runs: usize) -> Option
     if is_atomic(job.handler) { None } else { with_workers(job, text, runs) }
 }
 
-/// Gives a repeating job a worker for each of `runs`. Workers that it already models count as the
-/// first two. Its guard stays atomic with its first step.
+/// Gives a repeating job a worker for each of `runs`. Workers that it already models count as
+/// two. Its guard stays atomic with its first step.
 pub(super) fn with_workers(job: &Written<'_>, text: &Text<'_>, runs: usize) -> Option<Weakening> {
     let Written { handler, role, guard, .. } = job;
     let takes_turns = role.assumes(Assumption::OneWorker) || waits_for(job, job.index);
     let repeats = matches!(handler.trigger, Trigger::Every | Trigger::May);
     let modelled = workers(handler);
-    if !repeats || takes_turns || modelled.is_some() && runs == 2 {
+    if !repeats || takes_turns {
         return None;
     }
 
@@ -55,7 +55,7 @@ pub(super) fn with_workers(job: &Written<'_>, text: &Text<'_>, runs: usize) -> O
     let example = if sends {
         "sending a key with which the receiver skips a repeated or outdated message"
     } else {
-        "testing and writing in one `transaction`"
+        remedy([*handler].into_iter())
     };
     let wait = match handler.guard.as_ref().map(|condition| &condition.kind) {
         Some(ExprKind::Binary(Operator::Or, ..)) => {
@@ -98,6 +98,28 @@ fn excludes(condition: &Expr, handler: usize) -> bool {
         }
         _ => false,
     }
+}
+
+/// Returns the words that end the advice to make handlers safe, which name no remedy that they
+/// already have.
+pub(super) fn remedy<'a>(mut handlers: impl Iterator<Item = &'a Handler>) -> &'static str {
+    let only_reads = |step: &[Op]| {
+        matches!(step[0].kind, OpKind::Begin)
+            && !step.iter().any(|op| matches!(op.kind, OpKind::Store { .. }))
+    };
+    let tests_separately = |handler: &Handler| {
+        handler.code.chunk_by(|_, next| !matches!(next.kind, OpKind::Begin)).any(only_reads)
+    };
+    if handlers.any(tests_separately) {
+        "testing and writing in one `transaction`"
+    } else {
+        "adding or correcting the test that should have stopped a run"
+    }
+}
+
+/// Returns whether a job's runs overlap as it is written.
+pub(super) fn has_workers(job: &Written<'_>) -> bool {
+    workers(job.handler).is_some()
 }
 
 /// Returns the set and the number of the workers that a job already models, with a parameter that

@@ -26,11 +26,12 @@ pub(super) fn weakening(syntax: &Syntax<'_>, text: &Text<'_>) -> Option<Weakenin
 /// Separates the guard of a job while some of its runs overlap, since it may be its own only rival.
 pub(super) fn with_workers(
     syntax: &Syntax<'_>,
-    text: &Text<'_>,
+    written: &Text<'_>,
     job: &Written<'_>,
     runs: usize,
 ) -> Option<Weakening> {
-    let (query, text) = is_query(syntax, text, job).then(|| separate(syntax, text, &[job]))?;
+    let (query, text) =
+        is_query(syntax, written, job).then(|| separate(syntax, written, &[job]))?;
     let overlap = jobs::with_workers(job, &text, runs)?;
     let legends: Vec<_> = [overlap.legend, query.legend].into_iter().flatten().collect();
     Some(Weakening {
@@ -38,6 +39,8 @@ pub(super) fn with_workers(
         legend: Some(legends.join(" ")),
         assumption: overlap.assumption,
         source: overlap.source,
+        // The overlap may be enough, if the job repeats its test already.
+        parts: jobs::overlap(job, written, runs).filter(|_| runs > 2).into_iter().collect(),
         ..query
     })
 }

@@ -3,7 +3,8 @@
 use alloc::{format, string::String, vec::Vec};
 
 use coordinator_design::{
-    Design, Doubt, Limit, Note, Report, Ruling, Vacuity, VacuityKind, Weakening, Weakness,
+    Cutoffs, Design, Doubt, Limit, Margins, Note, Overlaps, Report, Ruling, Vacuity, VacuityKind,
+    Weakening, Weakness,
 };
 use coordinator_lab::Diagnostic;
 
@@ -14,12 +15,14 @@ use super::{
 
 /// The number of weakened designs that one check searches.
 const MAX_SEARCHES: usize = 256;
-/// The number of overlapping runs that is always tried if a test had only one result.
+/// The number of overlapping runs that is always tried.
 const MIN_RUNS: usize = 4;
 /// The most overlapping runs that are tried.
 const MAX_RUNS: usize = 6;
 /// A search with more than two overlapping runs gets the limit on states divided by this.
 const RUNS_SHARE: usize = 10;
+/// The same divisor if nothing suggests that more runs matter.
+const BRIEF_SHARE: usize = 100;
 
 /// Adds its caveats to a report whose rules hold as written. The worst comes first, and decides the
 /// result.
@@ -40,8 +43,10 @@ pub(super) fn add(
         design,
         limits,
         states: limits.states.saturating_mul(2),
+        share: 1,
         count: 0,
-        one_sided: search.one_sided.clone(),
+        margins: search.margins.clone(),
+        covered_runs: None,
         notes: search.notes.clone(),
         on_progress,
     };
@@ -65,6 +70,14 @@ pub(super) fn add(
             DesignResult::Undecided
         };
         report.reminders.clear();
+    } else if let Some(runs) = searches.covered_runs {
+        report.scope = design.scope(Cutoffs { runs: Some(runs), ..search.cutoffs });
+        if searches.has_dead_branch() {
+            report.sentence = format!(
+                "{} That covers at most {runs} overlapping runs, and a branch that never ran may need more.",
+                report.sentence
+            );
+        }
     }
     report.caveats = caveats;
 }
@@ -97,12 +110,16 @@ fn vacuous(vacuity: Vacuity) -> Caveat {
 struct Searches<'a> {
     design: &'a Design,
     limits: SearchLimits,
+    /// The divisor of the limit on states for the next search.
+    share: usize,
     /// The states that remain. A search can take half, so that a large one leaves some for the
     /// others.
     states: usize,
     count: usize,
-    /// The lines of the tests that have had only one result in each search.
-    one_sided: Vec<u32>,
+    /// The margins of all searches so far.
+    margins: Margins,
+    /// The most overlapping runs for which every search has finished, if one with more has not.
+    covered_runs: Option<usize>,
     /// The notes of the design as written, without those on branches that a search has run since.
     notes: Vec<Note>,
     on_progress: &'a mut dyn FnMut(DesignProgress<'_>),
@@ -123,58 +140,99 @@ impl Searches<'_> {
                 caveats.extend(self.caveats(&weakening));
             }
         }
-        let ([], [line, ..]) = (&caveats[..], &self.one_sided[..]) else { return caveats };
+        if !caveats.is_empty() {
+            return caveats;
+        }
 
-        self.limits.states = self.limits.states.div_ceil(RUNS_SHARE);
-        let sizes: Vec<_> =
-            (3..=MAX_RUNS).map(|runs| self.design.overlaps(runs, written.cutoffs, *line)).collect();
-        (0..sizes[0].len())
-            .filter_map(|way| self.more_runs(sizes.iter().map(|size| &size[way]), written.spread))
-            .collect()
+        let of_two = self.margins.clone();
+        let ways = self.design.overlaps(MAX_RUNS, written.cutoffs);
+        caveats
+            .extend(ways.iter().filter_map(|way| self.more_runs(way, &written.margins, &of_two)));
+        if caveats.is_empty() {
+            caveats.extend(self.joint_overlap(&of_two));
+        }
+        caveats
     }
 
-    /// Searches with three overlapping runs and then with more, as long as they reach further values
-    /// and a test has had only one result. `spread` is that of the design as written.
-    fn more_runs<'w>(
-        &mut self,
-        sizes: impl Iterator<Item = &'w Weakening>,
-        mut spread: u64,
-    ) -> Option<Caveat> {
-        let mut grows = false;
-        for (runs, weakening) in (3..).zip(sizes) {
-            let (design, search) = match self.search(weakening) {
+    /// Searches with all jobs overlapping at once.
+    fn joint_overlap(&mut self, of_two: &Margins) -> Option<Caveat> {
+        let weakening = self.design.joint_overlap()?;
+        let (design, search) = match self.search_more(&weakening, false, of_two) {
+            Ok(found) => found,
+            Err(reason) => return Some(undecided(&weakening, &reason, None)),
+        };
+        let caveat = judge(&weakening, &design, &search)?;
+        if has_broken(&search) {
+            return Some(caveat);
+        }
+        self.covered_runs = Some(2);
+        None
+    }
+
+    /// Searches with three and four overlapping runs, and then with more, as long as they bring a
+    /// comparison closer to its other result.
+    fn more_runs(&mut self, way: &Overlaps, written: &Margins, of_two: &Margins) -> Option<Caveat> {
+        self.share = 1;
+        let one = way.one.as_ref().and_then(|one| self.search(one).ok());
+        let mut closer = of_two.closer_than(one.as_ref().map_or(written, |it| &it.1.margins));
+
+        let mut known = of_two.clone();
+        for (runs, weakening) in (3..).zip(&way.more) {
+            let (design, search) = match self.search_more(weakening, closer.is_some(), &known) {
                 Ok(found) => found,
                 Err(reason) => return Some(undecided(weakening, &reason, None)),
             };
             let caveat = judge(weakening, &design, &search);
-            if search.rules.iter().any(|ruling| matches!(ruling, Ruling::Broken(_))) {
-                return caveat;
+            if has_broken(&search) {
+                let mut parts = weakening.parts.iter().filter_map(|part| self.caveat(part));
+                return parts.find(|part| !part.undecided).or(caveat);
             }
 
-            // A search that reached a limit cannot show that the values have stopped growing.
-            grows = search.spread > spread || grows && caveat.is_some();
-            spread = spread.max(search.spread);
-            if runs < MIN_RUNS {
-                continue;
+            let before = core::mem::replace(&mut closer, search.margins.closer_than(&known));
+            if caveat.is_some() {
+                // A search that reached a limit cannot show that a comparison has stopped moving.
+                self.covered_runs = Some(self.covered_runs.unwrap_or(runs).min(runs - 1));
+                return Some(unreached(
+                    weakening,
+                    closer.or(before)?,
+                    DesignLimit::reached_by(&search),
+                ));
             }
 
-            let line = self.one_sided.first().filter(|_| grows)?;
-            if caveat.is_some() || runs == MAX_RUNS {
-                let reason = format!(
-                    "The test at line {line} always had the same result, and more runs still reach new values. If it \
-                     is a limit, lower it to 2 or 3, in the rules too. If it is meant never to matter, remove it."
-                );
-                let mut open = undecided(weakening, &reason, DesignLimit::reached_by(&search));
-                if caveat.is_none() {
-                    open.sentence = format!(
-                        "The rules hold if {}, but the check could not decide whether they hold with more.",
-                        weakening.condition
-                    );
-                }
-                return Some(open);
+            if runs >= MIN_RUNS && closer.is_none() {
+                break;
+            }
+            known.add(&search.margins);
+        }
+
+        let most = way.more.last()?;
+        let sentence = format!(
+            "The rules hold if {}, but the check could not decide whether they hold with more.",
+            most.condition
+        );
+        Some(Caveat { sentence, ..unreached(most, closer?, None) })
+    }
+
+    /// Searches with more than two runs, briefly unless there is a sign that they matter.
+    fn search_more(
+        &mut self,
+        weakening: &Weakening,
+        is_closer: bool,
+        known: &Margins,
+    ) -> Result<(Design, Report), String> {
+        if !is_closer && !self.has_dead_branch() {
+            self.share = BRIEF_SHARE;
+            let (design, search) = self.search(weakening)?;
+            if search.doubt.is_none() || search.margins.closer_than(known).is_none() {
+                return Ok((design, search));
             }
         }
-        None
+        self.share = RUNS_SHARE;
+        self.search(weakening)
+    }
+
+    fn has_dead_branch(&self) -> bool {
+        self.notes.iter().any(|note| matches!(note, Note::DeadBranch(_)))
     }
 
     /// Returns the caveats of the parts of a weakening if one of them breaks a rule alone, and
@@ -206,7 +264,7 @@ impl Searches<'_> {
         })?;
 
         let mut limits = self.limits;
-        limits.states = limits.states.min(self.states / 2).max(1);
+        limits.states = limits.states.div_ceil(self.share).min(self.states / 2).max(1);
         let mut reached = 0;
         let search = design.search(limits, &mut |size| {
             reached = size.states;
@@ -228,7 +286,7 @@ impl Searches<'_> {
             self.notes
                 .retain(|note| !matches!(note, Note::DeadBranch(_)) || search.notes.contains(note));
         }
-        self.one_sided.retain(|line| search.one_sided.contains(line));
+        self.margins.add(&search.margins);
         Ok((design, search))
     }
 }
@@ -253,6 +311,10 @@ fn judge(weakening: &Weakening, design: &Design, search: &Report) -> Option<Cave
         }
     }
     Some(undecided(weakening, &doubt?, DesignLimit::reached_by(search)))
+}
+
+fn has_broken(search: &Report) -> bool {
+    search.rules.iter().any(|ruling| matches!(ruling, Ruling::Broken(_)))
 }
 
 fn located(error: &Diagnostic) -> String {
@@ -295,6 +357,19 @@ fn undecided(weakening: &Weakening, reason: &str, limit: Option<DesignLimit>) ->
         line: weakening.line,
         counterexample: None,
     }
+}
+
+/// Returns the caveat of a comparison that still more runs may change.
+fn unreached(
+    weakening: &Weakening,
+    (comparison, line): (String, u32),
+    limit: Option<DesignLimit>,
+) -> Caveat {
+    let reason = format!(
+        "More runs bring `{comparison}` at line {line} closer to its other result. If it is a limit, lower it to 2 \
+         or 3, in the rules too. If it is meant never to matter, remove it."
+    );
+    undecided(weakening, &reason, limit)
 }
 
 fn with_assumption(advice: &str, weakening: &Weakening) -> String {
