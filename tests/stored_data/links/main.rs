@@ -79,6 +79,19 @@ fn links_are_short() {
     assert!(code.len() < 300, "{} characters", code.len());
 }
 
+#[test]
+fn a_link_to_a_script_states_its_shards_and_one_without_a_number_has_three() {
+    let stored = "1Of6jfQQAEWt2LXJlYWQtY29tbWl0dGVkDwICAAABAAIAAAEACy0Ozr-OugU";
+    let link = Link::parse(stored).unwrap();
+    assert_eq!(link.scenario.votes.len(), 3);
+    assert_eq!(Link::parse(&link.code()), Ok(link.clone()));
+
+    let mut smaller = link.scenario.draft();
+    smaller.votes.pop();
+    let smaller = Link { scenario: smaller.build().unwrap(), ..link.clone() };
+    assert_eq!(link.code().len(), smaller.code().len());
+}
+
 fn why_not(text: &str) -> LinkError {
     Link::parse(text).expect_err(text)
 }

@@ -92,7 +92,8 @@ pub(super) fn fields_of(link: &Link) -> Vec<Field> {
         fields.push(Field::Protocol(draft.info().id.into()));
     }
     let participants = bounded(draft.votes.len());
-    if participants != DEFAULT_PARTICIPANTS {
+    // A new script has another default, so its link always states the number of shards.
+    if participants != DEFAULT_PARTICIPANTS || link.scenario.has_own_script() {
         fields.push(Field::Participants(participants));
     }
 
