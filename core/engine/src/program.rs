@@ -27,7 +27,7 @@ use core::{
 use coordinator_lab::{self as lab, Diagnostic, Judge};
 use coordinator_protocols::protocol::{
     Assumption, BROADCAST_SHIFT, Costs, Process, ProgramKind, ProtocolInfo, REFUSALS, Role,
-    SHIFTED_MESSAGE, UserProgram, Variant, WorkOutcome, WorkOutcomeInfo,
+    UserProgram, Variant, WorkOutcome, WorkOutcomeInfo,
 };
 use miniz_oxide::{deflate::compress_to_vec, inflate::decompress_to_vec_with_limit};
 
@@ -81,13 +81,6 @@ impl UserProgram for Program {
         of_kit.or_else(|| self.lab().map(lab::Program::retriable_steps)).unwrap_or(0)
     }
 
-    fn message_type(&self, index: usize) -> Option<&str> {
-        match self.external() {
-            Some(external) => Some(&external.declarations.messages.get(index)?.0),
-            None => Some(&self.lab()?.messages().get(index)?.name),
-        }
-    }
-
     fn is(&self, other: &dyn Any) -> bool {
         other.downcast_ref() == Some(self)
     }
@@ -134,7 +127,7 @@ pub(crate) const ANY_PROGRAM: ProtocolInfo = ProtocolInfo {
     assumptions: "Processes crash and restart from stable storage; messages may be lost, repeated, \
                   delayed and reordered.",
     how_it_fails: "Run a search to find out how this protocol can fail.",
-    options: &[REFUSALS, BROADCAST_SHIFT, SHIFTED_MESSAGE],
+    options: &[REFUSALS, BROADCAST_SHIFT],
     variants: &[Variant { id: BY_PROGRAM, name: "Protocol from the Lab", set: &[] }],
     costs: |_| Costs::without("There are no published cost formulas for a Lab program."),
     ..ProtocolInfo::CUSTOM
@@ -247,11 +240,6 @@ impl Program {
     pub(crate) fn named_steps(&self) -> usize {
         let steps = self.lab().map_or_else(|| self.retriable_steps(), lab::Program::numbered_steps);
         steps.bit_width() as usize
-    }
-
-    /// Returns the number of types of message that the program declares.
-    pub(crate) fn message_types(&self) -> u8 {
-        (0..u8::MAX).find(|index| self.message_type((*index).into()).is_none()).unwrap_or(u8::MAX)
     }
 
     /// Returns the protocol's name as a TLA+ module name, such as `TwoPhaseCommit`.

@@ -47,7 +47,7 @@ use alloc::{borrow::Cow, format, string::String, vec::Vec};
 use core::{fmt::Debug, hash::Hash};
 
 pub use assumption::Assumption;
-pub use broadcast_order::{BROADCAST_SHIFT, SHIFTED_MESSAGE};
+pub use broadcast_order::BROADCAST_SHIFT;
 pub use citation::Citation;
 pub(crate) use citation::{Citations, clauses};
 pub use compaction::compacted;

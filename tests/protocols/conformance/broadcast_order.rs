@@ -9,6 +9,8 @@ use coordinator_engine::{
     scenario::{Draft, Link, Scenario},
     simulate::simulate,
 };
+use coordinator_explain::{job::JobBuilder, report::SearchResult};
+use coordinator_protocols::protocol::WorkOutcome;
 use coordinator_tests::every_vote;
 use proptest::{prelude::*, sample::select};
 
@@ -205,6 +207,60 @@ fn a_crash_during_a_broadcast_may_inform_any_of_its_receivers() {
     }
 }
 
+/// A crash during GO does harm only if it informs a participant that has accepted, and not one that
+/// has refused.
+const INFORMS_ONE_VOTER: &str = "
+  role coordinator {
+    states { INITIAL: undecided }
+    var heard = {}
+    on DONE from p { heard += p; if heard == participants { send GO to participants } }
+  }
+  role participant {
+    states { UNKNOWN, ACCEPTED, REFUSED: undecided; COMMIT: decided commit; ABORT: decided abort }
+    timer order awaits coordinator
+    on start in UNKNOWN { perform prepare }
+    on prepare yes { goto ACCEPTED; send DONE to coordinator }
+    on prepare no { goto REFUSED; send DONE to coordinator; arm order }
+    on GO in ACCEPTED, REFUSED { disarm order; goto COMMIT }
+    on timeout order in REFUSED { goto ABORT }
+    ignore GO, prepare read, prepare failed
+  }";
+
+/// Returns the result and the number of states of a single search, as every interface runs it.
+fn checked(scenario: Scenario, settings: &str) -> (SearchResult, u64) {
+    let settings = SearchSettings::parse(settings).expect("they are valid");
+    let job = JobBuilder::from(settings.of(scenario)).goal_only().start();
+    let report = job.expect("it can be searched").finish().check.search;
+    (report.result, report.states)
+}
+
+#[test]
+fn a_violation_is_found_whichever_participant_casts_which_vote() {
+    use WorkOutcome::{Done, Refused};
+    let draft = Draft::of_program(&parsed(INFORMS_ONE_VOTER), 2);
+    for votes in [[Done, Refused], [Refused, Done]] {
+        let scenario = Draft { votes: votes.into(), ..draft.clone() }.build().unwrap();
+        let (result, _) = checked(scenario, "crashes=1&goal=violated(AC1)");
+        assert_eq!(result, SearchResult::Found, "{votes:?}");
+    }
+}
+
+#[test]
+fn two_crashes_get_other_orders_even_among_interchangeable_participants() {
+    let recall = Program::parse(include_str!("../full_check/bugs/recall.lab")).unwrap();
+    let scenario = Draft::of_program(&recall, 2).build().unwrap();
+    let settings = "crashes=2&recoveries=1&total-failure&goal=violated(AC1)";
+    assert_eq!(checked(scenario, settings).0, SearchResult::Found);
+}
+
+#[test]
+fn one_crash_among_interchangeable_participants_is_searched_only_once() {
+    let scenario = Scenario::from_text("protocol: 2pc\nparticipants: 2").unwrap();
+    let settings = "crashes=1&goal=undecided";
+    let in_order = search(&SearchSettings::parse(settings).unwrap().of(scenario.clone()));
+    assert_eq!(checked(scenario, settings), (SearchResult::None, in_order.1));
+}
+
 /// Returns a condition on the participant `#`.
 fn condition() -> impl Strategy<Value = String> {
     let atoms = [
@@ -235,5 +291,24 @@ proptest! {
             is_reachable(&run, &format!("{first} and {second}{coordinator}"), Method::Automatic)
         };
         prop_assert_eq!(reaches("p1", "p2"), reaches("p2", "p1"));
+    }
+
+    #[test]
+    fn swapping_the_votes_of_two_participants_never_changes_whether_a_guarantee_can_fail(
+        protocol in select(&["", "2pc", "2pc-cooperative", "2pc-unilateral"]),
+        goal in select(&["blocked", "undecided", "safety", "violated", "violated(AC1)"]),
+        faults in select(&["crashes=1", "crashes=1&recoveries=1", "crashes=2"]),
+        is_refused in any::<bool>(),
+    ) {
+        let draft = match protocol {
+            "" => Draft::of_program(&parsed(INFORMS_ONE_VOTER), 2),
+            id => Scenario::from_text(&format!("protocol: {id}")).unwrap().draft(),
+        };
+        let other = if is_refused { WorkOutcome::Refused } else { WorkOutcome::ReadOnly };
+        let results = [[WorkOutcome::Done, other], [other, WorkOutcome::Done]].map(|votes| {
+            let scenario = Draft { votes: votes.into(), ..draft.clone() }.build().ok()?;
+            Some(checked(scenario, &format!("{faults}&goal={goal}")).0)
+        });
+        prop_assert_eq!(results[0], results[1]);
     }
 }

@@ -25,7 +25,7 @@ use super::{
 };
 use crate::{
     analysis::verdict::{BlindSpots, RUNS},
-    program::{Program, Reached},
+    program::Reached,
     scenario::{DEFAULT_PARTICIPANTS, Scenario},
 };
 pub use failure::Failure;
@@ -351,9 +351,6 @@ impl FullCheck {
         let mut rows: Vec<Row> = rows.collect();
         if self.assumptions == [Assumption::ReliableNetwork] && !scenario.is_built_in() {
             rows.extend(plan::ON_RELIABLE_NETWORK);
-            rows.extend(plan::mixed_orders(
-                scenario.program.as_ref().map_or(0, Program::message_types),
-            ));
         }
         rows.extend(plan::samples(scenario).iter().copied().filter_map(assuming));
         self.with_trials(rows)
@@ -429,6 +426,7 @@ impl FullCheck {
         let query = Query {
             scenario: refused.unwrap_or(case),
             trusts_timer_lengths: is_reliable && !row.disturbs_network(),
+            tries_every_order: row.tries_every_order,
             ..self.query.clone()
         }
         .with_budget(Budget { all_votes, ..row.faults })

@@ -261,9 +261,9 @@ impl Target {
         matches!(self, Self::Violated | Self::Safety | Self::Properties(_))
     }
 
-    /// Returns whether a search lets a crash interrupt a broadcast in any order of its receivers. The
-    /// other targets are guarantees, which name no process, and whose searches are the largest.
-    pub const fn has_every_broadcast_order(&self) -> bool {
+    /// Returns whether the target is a condition on a state, rather than the failure of a guarantee.
+    /// Its search always lets a crash interrupt a broadcast in any order of its receivers.
+    pub const fn is_condition(&self) -> bool {
         matches!(self, Self::Decided(_) | Self::Reached(_) | Self::Expression(_))
     }
 

@@ -23,6 +23,7 @@ use crate::{
 
 /// The input of an exhaustive search. It dereferences to its settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "the settings are independent")]
 pub struct Query {
     /// The protocol, options and votes to search. Interventions, environment and seed are ignored.
     pub scenario: Scenario,
@@ -41,6 +42,9 @@ pub struct Query {
     /// Whether a store must be serialisable, even if its level promises less. A `Job`
     /// sets this unless the scenario is a bare protocol, because a user asks about the transactions.
     pub judges_script: bool,
+    /// Whether a crash may interrupt a broadcast in any order of its receivers, even if the goal is
+    /// no [condition](Target::is_condition). A `Job` sets this for a single search.
+    pub tries_every_order: bool,
 }
 
 /// An assumption about when timers may fire.

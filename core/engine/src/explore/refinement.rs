@@ -9,8 +9,8 @@
 //! conclusive. If it does find something, the search is repeated with a higher cap, up to
 //! [`MAX_COPIES`].
 //!
-//! If a [condition](Target::has_every_broadcast_order) is unreachable, and a crash could interrupt a
-//! broadcast, all of this is repeated with every order of the receivers.
+//! If the goal is unreachable, and a crash could interrupt a broadcast, all of this
+//! [may be repeated](Query::tries_every_order) with every order of the receivers.
 //!
 //! A violation is reported only after the simulator has reproduced it.
 
@@ -40,6 +40,9 @@ const MAX_GROWTH: u64 = 200;
 const POSTPONE_AFTER: u32 = 20_000;
 /// The maximum number of liveness counterexamples to replay in the simulator.
 const MAX_REPLAYS: usize = 4;
+/// Keeps the network from being blamed for a message that the search has not lost.
+const REORDERED: &str = " A crash interrupts a broadcast that serves its receivers in another order, so the run \
+    shows a message that was never sent as lost.";
 
 /// The search for one combination of votes.
 pub(super) trait OneSearch: Exploration {
@@ -326,7 +329,11 @@ impl<const W: usize> Refinement<W> {
         let model = self.search.model();
         let scenario =
             model.0.scenario(&model.plan(&path)).map_err(|_| QueryLimit::Interventions)?;
-        Ok(Witness::of(&self.target, scenario, bounded(path.steps.len())))
+        let mut witness = Witness::of(&self.target, scenario, bounded(path.steps.len()));
+        if path.steps.iter().any(|(step, _)| step.reorders_broadcast()) {
+            witness.why.push_str(REORDERED);
+        }
+        Ok(witness)
     }
 }
 

@@ -71,6 +71,7 @@ use repeated_records::RepeatRule;
 use searched::Searched;
 pub(super) use successors::Offer;
 use symmetry::Symmetry;
+pub(super) use symmetry::is_interchangeable;
 
 /// The slot of the network in a row. The network and environment precede the processes.
 const NETWORK: usize = 0;

@@ -134,6 +134,7 @@ impl SearchSettings {
             trusts_timer_lengths: false,
             method: Method::default(),
             is_large: false,
+            tries_every_order: false,
             judges_script: false,
         }
     }

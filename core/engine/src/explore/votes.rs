@@ -3,18 +3,17 @@
 use alloc::{boxed::Box, vec, vec::Vec};
 
 use coordinator_checker::Progress;
-use coordinator_protocols::protocol::{Runnable, Setup, WorkOutcome};
+use coordinator_protocols::protocol::WorkOutcome;
 
 use super::{
     Exploration, Goal, Grain, Query, QueryError, QueryLimit, QueryResult, Target,
     progress::{NO_PROGRESS, together},
     refinement::{self, OneSearch},
-    schedules::{Recipe, Schedules},
+    schedules::{Recipe, Schedules, is_interchangeable},
 };
 use crate::{
     analysis::verdict::{BlindSpots, PropertySet},
     program::{Program, Reached},
-    registry::Visit,
     scenario::{Draft, Scenario},
 };
 
@@ -88,17 +87,9 @@ pub(super) struct EveryVote {
 
 impl EveryVote {
     pub(super) fn new(query: &Query, target: Target, recipe: Recipe) -> Result<Self, QueryError> {
-        struct Ask<'a>(&'a Setup);
-        impl Visit for Ask<'_> {
-            type Out = bool;
-            fn visit<P: Runnable>(self) -> Self::Out {
-                P::interchangeable(self.0)
-            }
-        }
-
         query.check()?;
         let setup = query.scenario.setup();
-        let interchangeable = query.scenario.protocol.with(Ask(&setup));
+        let interchangeable = is_interchangeable(&query.scenario, &setup);
         if query.symmetry && !interchangeable {
             return Err(QueryError::NotInterchangeable);
         }

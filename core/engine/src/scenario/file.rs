@@ -19,7 +19,7 @@ use core::fmt::Formatter;
 
 use coordinator_protocols::protocol::{
     BROADCAST_SHIFT, OptionInfo, OptionKind, Options, ProcessId, ProcessSet, ProtocolInfo,
-    READ_BACK, REFUSALS, SHIFTED_MESSAGE, Setup, WorkOutcome,
+    READ_BACK, REFUSALS, Setup, WorkOutcome,
 };
 use serde::{
     Deserialize, Deserializer, Serialize,
@@ -297,8 +297,7 @@ fn options_to_file(info: &ProtocolInfo, options: &Options) -> BTreeMap<String, V
         .enumerate()
         // Few runs change these options, so a file omits their defaults.
         .filter(|(place, option)| {
-            ![REFUSALS.id, READ_BACK.id, BROADCAST_SHIFT.id, SHIFTED_MESSAGE.id]
-                .contains(&option.id)
+            ![REFUSALS.id, READ_BACK.id, BROADCAST_SHIFT.id].contains(&option.id)
                 || options.get(*place) != option.default
         })
         .map(|(place, option)| (option.id.into(), value(place, option)))

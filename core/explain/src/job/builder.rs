@@ -31,6 +31,8 @@ pub struct JobBuilder {
     /// Whether the full check keeps the scenario's votes, as a single search does by default.
     pub(super) keeps_votes: bool,
     keeps_size: bool,
+    /// Whether a single search keeps the order of broadcasts, as the requirements of a task do.
+    pub(super) keeps_order: bool,
     has_table: bool,
     trusts_timers: bool,
 }
@@ -43,6 +45,7 @@ impl From<Query> for JobBuilder {
             assumptions: Vec::new(),
             keeps_votes: false,
             keeps_size: false,
+            keeps_order: false,
             has_table: true,
             trusts_timers: false,
         }
@@ -205,6 +208,7 @@ impl JobBuilder {
 
         let is_reliable = assumptions.contains(&Assumption::ReliableNetwork);
         let mut query = self.single_query(query)?;
+        query.tries_every_order |= !self.keeps_order;
         query.trusts_timer_lengths |= is_reliable && !query.budget.disturbs_network();
         let job = Job::from(Check::planned(&query, self.has_table)?);
         let trusts_timers = self.trusts_timers || is_reliable;

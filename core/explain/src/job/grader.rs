@@ -35,7 +35,9 @@ impl Requirement {
     /// Requires that some run reaches the goal of `job` if `must_find` is set, and otherwise that
     /// none does.
     pub fn search(mut self, job: impl Into<JobBuilder>, must_find: bool) -> Self {
-        self.0.push(Case::Search { job: job.into().goal_only(), must_find });
+        let mut job = job.into().goal_only();
+        job.keeps_order = true;
+        self.0.push(Case::Search { job, must_find });
         self
     }
 

@@ -16,9 +16,7 @@ use coordinator_engine::{
     scenario::Scenario,
 };
 use coordinator_protocols::{
-    protocol::{
-        MistakeInfo, OptionKind, ProtocolFamily, RefusalsLeft, UserProgram, WORKFLOW, WorkOutcome,
-    },
+    protocol::{MistakeInfo, OptionKind, ProtocolFamily, RefusalsLeft, WORKFLOW, WorkOutcome},
     words::counted,
 };
 use serde::{Deserialize, Serialize};
@@ -203,13 +201,6 @@ pub(super) fn size(scenario: &Scenario) -> String {
     counted(scenario.votes.len(), noun)
 }
 
-/// Names the broadcasts that a shift of the receivers applies to.
-pub(super) fn shifted_broadcasts(scenario: &Scenario) -> String {
-    let message = scenario.setup().shifted_message();
-    let name = message.and_then(|index| scenario.program.as_ref()?.message_type(index));
-    name.map_or_else(|| "broadcasts".into(), |name| format!("broadcasts of {name}"))
-}
-
 /// Returns the size, with the options that bound the retries.
 pub(super) fn size_and_retries(scenario: &Scenario) -> String {
     let (info, mut words) = (scenario.info(), size(scenario));
@@ -264,16 +255,13 @@ fn faults(query: &Query) -> String {
     }
 
     let (counts, machines) = (budget.to_string(), scenario.setup().machines().len());
-    let shifted = format!(
-        "a process can crash between any two of its actions, and {} begin with a later receiver",
-        shifted_broadcasts(scenario)
-    );
     let mut parts = vec![counts.as_str()];
     if budget.crashes > 0 {
-        let has_every_order = query.target().is_ok_and(|target| target.has_every_broadcast_order());
+        let has_every_order =
+            query.tries_every_order || query.target().is_ok_and(|target| target.is_condition());
         parts.push(match grain {
             Grain::Effect if has_every_order => "a process can crash between any two of its actions, and a crash during a broadcast can lose any of its messages",
-            Grain::Effect if scenario.setup().broadcast_shift() > 0 => &shifted,
+            Grain::Effect if scenario.setup().broadcast_shift() > 0 => "a process can crash between any two of its actions, and broadcasts begin with a later receiver",
             Grain::Effect => "a process can crash between any two of its actions, but a broadcast has a fixed order",
             Grain::Step => "no crashes while handling an event",
         });

@@ -25,7 +25,7 @@ use coordinator_protocols::{
 
 use super::{
     BoundReport, CheckReport, NoteKind, NoteReport, SearchResult,
-    bounds::{protocol, shifted_broadcasts, size, size_and_retries},
+    bounds::{protocol, size, size_and_retries},
     grouped,
     search::property_labels,
 };
@@ -221,13 +221,14 @@ fn faults(query: &Query) -> String {
         (&query.scenario, &query.budget, &query.timing, &query.goal);
     let counts = budget.to_string().replace("at most ", "");
     let shift = scenario.setup().broadcast_shift();
-    let order = format!("{} that begin with receiver {}", shifted_broadcasts(scenario), shift + 1);
+    let order = format!("broadcasts that begin with receiver {}", shift + 1);
     let parts = [
         (budget.has_faults(), counts.as_str()),
         (RefusalsLeft::new(&scenario.setup()).get().is_some(), "a refusal that later succeeds"),
         (budget.total_failure, "every process down"),
         (*timing == Timing::Asynchronous, "early timeouts"),
         (shift > 0, order.as_str()),
+        (query.tries_every_order, "broadcasts in every order"),
     ];
 
     let parts: Vec<_> = parts.iter().filter(|(applies, _)| *applies).map(|it| it.1).collect();

@@ -13,29 +13,10 @@ pub const BROADCAST_SHIFT: OptionInfo = OptionInfo {
     default: 0,
 };
 
-/// The option of a program that limits [`BROADCAST_SHIFT`] to one type of message.
-pub const SHIFTED_MESSAGE: OptionInfo = OptionInfo {
-    id: "shifted-message",
-    name: "Only message whose broadcasts are shifted",
-    about: "The position of a message among those that the program declares, counted from 1. Only its broadcasts \
-        serve their first receivers last. With 0, all broadcasts do.",
-    kind: OptionKind::Number { least: 0, greatest: u8::MAX },
-    default: 0,
-};
-
 impl Setup {
     /// Returns the value of [`BROADCAST_SHIFT`], which is 0 for a protocol without that option.
     pub fn broadcast_shift(&self) -> u8 {
-        self.program_option(&BROADCAST_SHIFT)
-    }
-
-    /// Returns the index of the type of message that [`SHIFTED_MESSAGE`] selects, if any.
-    pub fn shifted_message(&self) -> Option<usize> {
-        usize::from(self.program_option(&SHIFTED_MESSAGE)).checked_sub(1)
-    }
-
-    fn program_option(&self, option: &OptionInfo) -> u8 {
-        let place = self.program.as_ref().and_then(|it| it.info().option(option.id));
+        let place = self.program.as_ref().and_then(|it| it.info().option(BROADCAST_SHIFT.id));
         place.map_or(0, |place| self.options.get(place))
     }
 }
@@ -61,15 +42,8 @@ impl<M: Machine> Outbox<M> {
             return;
         }
 
-        let only = setup
-            .shifted_message()
-            .map(|index| setup.program.as_ref().and_then(|it| it.message_type(index)));
         for broadcast in self.effects.chunk_by_mut(Effect::is_broadcast_with) {
-            let Effect::Send { message, .. } = &broadcast[0] else { continue };
-            // A message with fields has a name such as `DO(1)`.
-            if only.is_none_or(|name| message.name().split('(').next() == name) {
-                broadcast.rotate_left(shift % broadcast.len());
-            }
+            broadcast.rotate_left(shift % broadcast.len());
         }
     }
 }

@@ -36,9 +36,6 @@ pub trait UserProgram: Any + Debug + Send + Sync {
     /// Returns the steps that the program declares retriable. Bit `n` stands for step `n`.
     fn retriable_steps(&self) -> u64;
 
-    /// Returns the name of the type of message that the program declares at this index.
-    fn message_type(&self, index: usize) -> Option<&str>;
-
     /// Returns whether `other` is the same program.
     fn is(&self, other: &dyn Any) -> bool;
 }

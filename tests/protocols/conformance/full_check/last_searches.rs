@@ -48,10 +48,9 @@ fn a_search_loses_a_message_among_four_participants() {
 
 #[test]
 fn two_crashes_can_split_two_broadcasts_in_different_orders() {
-    let (_, run) = failure("recall");
-    assert_eq!(run.property, Some("AC1"));
-    assert!(run.scenario.setup().shifted_message().is_some());
-    assert!(!kinds(&run.scenario).contains(&FaultKind::Drop));
+    let (query, run) = failure("recall");
+    assert_eq!((run.property, query.budget.losses), (Some("AC1"), 0));
+    assert!(run.why.contains("shows a message that was never sent as lost"), "{}", run.why);
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use alloc::{vec, vec::Vec};
 
-use coordinator_protocols::protocol::{BROADCAST_SHIFT, Decision, SHIFTED_MESSAGE, WorkOutcome};
+use coordinator_protocols::protocol::{BROADCAST_SHIFT, Decision, WorkOutcome};
 
 use super::plan::{Row, Size};
 use crate::{
@@ -73,8 +73,7 @@ pub(super) fn with_script(case: Scenario, script: Option<&str>) -> Scenario {
 pub(super) fn with_broadcast_shift(case: Scenario, row: Row) -> Scenario {
     let (mut draft, shift) = (case.draft(), row.broadcast_shift);
     let is_shifted = (1..draft.votes.len()).contains(&shift.into())
-        && draft.set_option(BROADCAST_SHIFT.id, shift).is_ok()
-        && draft.set_option(SHIFTED_MESSAGE.id, row.shifted_message).is_ok();
+        && draft.set_option(BROADCAST_SHIFT.id, shift).is_ok();
     is_shifted.then(|| draft.build().ok()).flatten().unwrap_or(case)
 }
 

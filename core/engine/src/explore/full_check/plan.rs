@@ -27,8 +27,8 @@ pub(super) struct Row {
     pub(super) script: Option<&'static str>,
     /// The number of receivers that each broadcast of a program serves last.
     pub(super) broadcast_shift: u8,
-    /// The only type of message that is shifted, counted from 1, or 0 for all.
-    pub(super) shifted_message: u8,
+    /// Whether a crash may interrupt each broadcast in any order of its receivers.
+    pub(super) tries_every_order: bool,
     pub(super) effort: Effort,
 }
 
@@ -166,22 +166,17 @@ const TOTAL_FAILURE: Row =
 /// The searches of a program that take the place of the proofs on a reliable network.
 ///
 /// Lost messages let a broadcast reach any of its receivers. Without them, only another order does.
-/// Every subset of up to three receivers comes first in some rotation.
-pub(super) const ON_RELIABLE_NETWORK: [Row; 6] = [
+/// Every subset of up to three receivers comes first in some rotation. Two crashes may need two
+/// different orders, which the last row tries; its run shows the unsent messages as lost.
+pub(super) const ON_RELIABLE_NETWORK: [Row; 7] = [
     EVERYBODY_RESTARTS.with_broadcast_shift(1).best_effort(ROTATED),
     GIVEN_RESTART.with_broadcast_shift(1).best_effort(ROTATED),
     GIVEN_RESTART.with_broadcast_shift(2).best_effort(ROTATED),
     GIVEN_ELECTIONS.with_broadcast_shift(1),
     GIVEN_ELECTIONS.with_broadcast_shift(2),
     TOTAL_FAILURE,
+    Row { tries_every_order: true, ..EVERYBODY_RESTARTS }.best_effort(600_000),
 ];
-
-/// Returns the searches in which the broadcasts of one type of message begin with another receiver
-/// than the rest. Two crashes can then each inform a different participant.
-pub(super) fn mixed_orders(message_types: u8) -> impl Iterator<Item = Row> {
-    let row = EVERYBODY_RESTARTS.with_broadcast_shift(1).best_effort(100_000);
-    (1..=message_types).map(move |shifted_message| Row { shifted_message, ..row })
-}
 
 /// Returns the runs that show whether a program means anything with this many participants.
 pub(super) const fn trial(participants: usize) -> Row {
@@ -228,7 +223,7 @@ const fn row(size: Size, faults: Budget) -> Row {
         has_refusal: false,
         script: None,
         broadcast_shift: 0,
-        shifted_message: 0,
+        tries_every_order: false,
         effort: Effort::Required,
     }
 }

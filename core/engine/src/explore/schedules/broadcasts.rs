@@ -9,9 +9,9 @@ use coordinator_protocols::protocol::ProcessId;
 
 use super::{
     NETWORK, Row, SERVED, Schedules, Stimulus, environment::EnvironmentStep, node,
-    successors::Found,
+    successors::Found, symmetry::is_interchangeable,
 };
-use crate::explore::Grain;
+use crate::explore::{Grain, Query, SearchSettings};
 
 /// The most receivers whose subsets are enumerated.
 const MAX_RECEIVERS: usize = 16;
@@ -20,7 +20,7 @@ impl Schedules {
     /// Enumerates the crashes of a process that skips its next receiver, and serves some later ones.
     /// Those that serve the next receiver follow from the state after that message.
     pub(super) fn crash_out_of_order(&mut self, state: &Row, id: ProcessId, found: Found<'_>) {
-        if !self.target.has_every_broadcast_order()
+        if !(self.target.is_condition() || self.query.tries_every_order)
             || self.query.grain == Grain::Step
             || self.rest(state).left.crashes == 0
         {
@@ -29,7 +29,7 @@ impl Schedules {
 
         let receivers = self.transitions.processes.borrow().broadcast(node(state, id));
         if !self.recipe.has_every_order {
-            self.has_omitted_orders |= receivers.len() > 1;
+            self.has_omitted_orders |= receivers.len() > 1 && !self.is_symmetric(&receivers);
             return;
         }
         if receivers.len() > MAX_RECEIVERS {
@@ -48,6 +48,23 @@ impl Schedules {
                 self.crash(&after, id, found);
             }
         }
+    }
+
+    /// Returns whether another order of these receivers provably breaks no further guarantee.
+    ///
+    /// One crash interrupts at most one broadcast. If its receivers are interchangeable, renaming
+    /// them makes those that it served the first ones. The search covers the renamed run, unless
+    /// that has other votes, and a guarantee names no process. Two crashes may need two renamings.
+    fn is_symmetric(&self, receivers: &[ProcessId]) -> bool {
+        let Query { scenario, settings: SearchSettings { budget, .. }, .. } = &self.query;
+        let is_alike = |id: &ProcessId| {
+            self.setup.workers().contains(*id)
+                && (budget.all_votes || self.outcomes.are_alike(*id, receivers[0]))
+        };
+        !self.target.is_condition()
+            && budget.crashes == 1
+            && receivers.iter().all(is_alike)
+            && is_interchangeable(scenario, &self.setup)
     }
 
     /// Returns the state after a broadcast has reached the receivers whose bits are set.

@@ -26,6 +26,13 @@ pub(in crate::explore) struct Move {
     served: u32,
 }
 
+impl Move {
+    /// Returns whether the step is a crash during a broadcast in another order.
+    pub(in crate::explore) const fn reorders_broadcast(&self) -> bool {
+        self.served != 0
+    }
+}
+
 impl fmt::Display for Move {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.step.fmt(f)

@@ -5,11 +5,26 @@ use alloc::{boxed::Box, vec, vec::Vec};
 
 use coordinator_protocols::{
     num::bounded,
-    protocol::{Names, ProcessId, Setup},
+    protocol::{Names, ProcessId, Runnable, Setup},
 };
 
 use super::{FIRST, NETWORK, REST, Row, Schedules, interner::Memo, node};
-use crate::scenario::WorkOutcomes;
+use crate::{
+    registry::Visit,
+    scenario::{Scenario, WorkOutcomes},
+};
+
+/// Returns whether a scenario's protocol treats all of its participants alike.
+pub(in crate::explore) fn is_interchangeable(scenario: &Scenario, setup: &Setup) -> bool {
+    struct Ask<'a>(&'a Setup);
+    impl Visit for Ask<'_> {
+        type Out = bool;
+        fn visit<P: Runnable>(self) -> Self::Out {
+            P::interchangeable(self.0)
+        }
+    }
+    scenario.protocol.with(Ask(setup))
+}
 
 /// All permutations of equivalent participants.
 pub(super) struct Symmetry {

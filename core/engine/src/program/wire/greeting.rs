@@ -5,8 +5,8 @@ use alloc::{borrow::Cow, format, string::String, vec::Vec};
 
 use coordinator_protocols::protocol::{
     Assumption, BROADCAST_SHIFT, Costs, Decision, Note, OutcomeStatus, Phase, Process,
-    ProtocolFamily, ProtocolInfo, Purpose, READ_BACK, REFUSALS, Role, SHIFTED_MESSAGE, ScriptInfo,
-    TimerInfo, Variant, WorkOutcome, WorkOutcomeInfo,
+    ProtocolFamily, ProtocolInfo, Purpose, READ_BACK, REFUSALS, Role, ScriptInfo, TimerInfo,
+    Variant, WorkOutcome, WorkOutcomeInfo,
 };
 use serde_json::Value;
 
@@ -30,7 +30,7 @@ pub(crate) const ANY_EXTERNAL: ProtocolInfo = ProtocolInfo {
     about: "A protocol implemented in a programming language. The run replays its recorded replies.",
     source: "The recording included in this run.",
     how_it_fails: "Run the model checker on this program to find out how it can fail.",
-    options: &[REFUSALS, READ_BACK, BROADCAST_SHIFT, SHIFTED_MESSAGE],
+    options: &[REFUSALS, READ_BACK, BROADCAST_SHIFT],
     variants: &[Variant { id: EXTERNAL, name: "Recorded program", set: &[] }],
     costs: |_| Costs::without("There are no published cost formulas for a program."),
     ..ANY_PROGRAM
@@ -165,7 +165,7 @@ pub(crate) struct Declarations {
     pub(crate) retriable_steps: u64,
     pub(super) family: ProtocolFamily,
     pub(super) roles: Vec<RoleDeclaration>,
-    pub(crate) messages: Vec<(String, (Phase, Option<WorkOutcome>))>,
+    pub(super) messages: Vec<(String, (Phase, Option<WorkOutcome>))>,
     pub(super) records: Vec<(String, RecordKind)>,
     pub(super) timers: Vec<(String, u8)>,
 }

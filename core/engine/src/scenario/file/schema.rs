@@ -7,7 +7,7 @@
 use alloc::{borrow::Cow, collections::BTreeMap, string::String, vec::Vec};
 
 use coordinator_protocols::protocol::{
-    BROADCAST_SHIFT, OptionKind, READ_BACK, REFUSALS, SHIFTED_MESSAGE, WorkOutcome,
+    BROADCAST_SHIFT, OptionKind, READ_BACK, REFUSALS, WorkOutcome,
 };
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde_json::{Map, Value as Json, json};
@@ -45,7 +45,6 @@ pub(super) fn options(_: &mut SchemaGenerator) -> Schema {
         &REFUSALS,
         &READ_BACK,
         &BROADCAST_SHIFT,
-        &SHIFTED_MESSAGE,
     ]) {
         let own = match option.kind {
             OptionKind::Choice(choices) => choices
