@@ -6,7 +6,6 @@ import asyncio
 import functools
 import gc
 import hashlib
-import inspect
 import os
 import random
 import sys
@@ -15,6 +14,8 @@ import time
 import uuid
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
+from functools import partial
+from types import BuiltinFunctionType
 from typing import Any
 
 from .branches import NAMES
@@ -66,26 +67,56 @@ def patched(current: Callable[[], Loop]) -> Iterator[None]:
             by_original[id(original)] = in_this_thread = _in_this_thread(replacement, original)
             stack.callback(setattr, owner, name, original)
             setattr(owner, name, in_this_thread)
+        stack.enter_context(exposed(by_original))
+        yield
+
+
+@contextmanager
+def exposed(replacements: dict[int, Callable[..., Any]]) -> Iterator[None]:
+    """Makes the reads of clocks and random numbers visible to a profiler, and updates references to replaced functions.
+
+    `replacements` has the new functions by the ids of their originals.
+    """
+    with ExitStack() as stack:
+        replacements = replacements | {id(partial): _expose_partials(stack, replacements)}
         # A module that has used `from time import sleep` has its own reference.
         for module in list(sys.modules.values()):
             variables = getattr(module, "__dict__", {})
-            if isinstance(variables.get("__file__"), str) and not is_standard_library(variables["__file__"]):
-                for name, value in [it for it in variables.items() if id(it[1]) in by_original]:
+            file = variables.get("__file__")
+            if isinstance(file, str) and not is_standard_library(file) and variables is not globals():
+                for name, value in [it for it in variables.items() if id(it[1]) in replacements]:
                     stack.callback(variables.__setitem__, name, value)
-                    variables[name] = by_original[id(value)]
-        _expose_partials(stack, by_original)
+                    variables[name] = replacements[id(value)]
         _expose_uuid_numbers(stack)
         yield
 
 
-def _expose_partials(stack: ExitStack, replacements: dict[int, Callable[..., Any]]) -> None:
-    """Puts a Python function between each partial and its built-in clock, because a profiler sees neither of those."""
-    partials: list[Any] = [it for it in gc.get_objects() if type(it) is functools.partial]
-    for partial in partials:
-        function, rest = partial.func, (partial.args, partial.keywords, vars(partial))
-        if inspect.isbuiltin(function) and function.__name__ in NAMES:
-            stack.callback(partial.__setstate__, (function, *rest))
-            partial.__setstate__((replacements.get(id(function)) or _in_this_thread(function, function), *rest))
+def _expose_partials(stack: ExitStack, replacements: dict[int, Callable[..., Any]]) -> type:
+    """Puts a Python function between each partial and its built-in clock, because a profiler sees neither of those.
+
+    Returns the class that stands in for `partial`, and does the same for the partials that are created later.
+    """
+    def visible(function: Any) -> Any:
+        is_hidden = type(function) is BuiltinFunctionType and function.__name__ in NAMES
+        return replacements.get(id(function)) or _in_this_thread(function, function) if is_hidden else function
+
+    class StandIn(type):
+        def __instancecheck__(cls, value: object) -> bool:
+            return type.__instancecheck__(partial if cls is Partial else cls, value)
+
+    class Partial(partial[Any], metaclass=StandIn):
+        def __new__(cls, function: Any, /, *args: Any, **kwargs: Any) -> Any:
+            return partial.__new__(partial if cls is Partial else cls, visible(function), *args, **kwargs)
+
+    existing: list[Any] = [it for it in gc.get_objects() if type(it) is partial]
+    for it in existing:
+        if (function := visible(it.func)) is not it.func:
+            rest = it.args, it.keywords, vars(it)
+            stack.callback(it.__setstate__, (it.func, *rest))
+            it.__setstate__((function, *rest))
+    stack.callback(setattr, functools, "partial", partial)
+    functools.partial = Partial  # type: ignore[misc]
+    return Partial
 
 
 def _expose_uuid_numbers(stack: ExitStack) -> None:

@@ -11,6 +11,7 @@ import { folder, program, record, run, sidesOf } from '../javascript/harness.mjs
 
 const PAGE = fileURLToPath(new URL('page.mjs', import.meta.url));
 const PAID = 'const paid = await charge(order);\n';
+const RESULTS = 'results: { reserve: newId, release: undefined, charge: newId, refund: undefined, alert: undefined }';
 
 test('the terminal and the page find the same sides, and the counters change no value', async () => {
   const env = { COORDINATOR_COMPENSATION_FAILURES: String(BOUNDS.compensationFailures) };
@@ -58,6 +59,24 @@ test('a synchronous saga counts from its first step, and a failure is not a fals
   assert.deepEqual(sidesOf(record(program(body, { prefix: '' }))), ['3 false']);
 });
 
+test('branches count from an unpredictable value before the first step, in the terminal and the page', () => {
+  const guard = (value) => `if (!order.id) return; const it = ${value};\nif (it === 0.5) return;\n${PAID}`;
+  for (const [value, sides] of [
+    ['crypto.randomUUID()[0]', ['3 true']],
+    ['crypto.getRandomValues(new Uint8Array(16))[0]', ['3 true']],
+    ['Date.now()', ['2 clock', '3 true']],
+    ['Math.random()', ['2 random', '3 true']],
+  ]) {
+    const files = { 'main.mjs': program(guard(value), { kit: 'coordinator-saga', options: RESULTS }) };
+    for (const file of ['main.mjs', PAGE])
+      assert.deepEqual(sidesOf(JSON.parse(run(process.execPath, [file], files).stdout)), sides, value);
+  }
+
+  const after = "import * as keys from 'node:crypto';";
+  for (const call of ['randomUUID()', 'randomUUIDv7()', 'randomBytes(8)', 'randomFillSync(Buffer.alloc(8))'])
+    assert.deepEqual(sidesOf(record(program(guard(`keys.${call}`), { after }))), ['3 true'], call);
+});
+
 test('a side that is taken only before the first step is untried', () => {
   const body = `const pick = (it) => (it ? 1 : 2); pick(false);\n${PAID}pick(paid);`;
   assert.deepEqual(sidesOf(record(program(body))), ['2 false']);
@@ -80,6 +99,7 @@ test('the clock and random numbers count through a package, but not through a lo
   const after = "import today from 'dates'; import log from 'pino'; import { randomInt } from 'node:crypto';";
   const body = `today();\n${PAID}log(); console.time();\nrandomInt(5);\nTemporal.Now.plainDateISO();\nperformance.now();`;
   assert.deepEqual(sidesOf(record(program(body, { after }), files)), ['2 clock', '5 random', '6 clock', '7 clock']);
+  assert.deepEqual(sidesOf(record(program(`log(); if (!order.id) return;\n${PAID}`, { after }), files)), []);
 });
 
 test('the clock counts through a reference that was taken before the kit was imported', () => {

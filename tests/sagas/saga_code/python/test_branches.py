@@ -211,7 +211,7 @@ class TimeAndChance(Case):
     def test_each_read_of_a_clock(self):
         self.expect(
             "end = time.monotonic() + 5 #! clock\ncharge(key)\nassert time.monotonic() < end #! clock",
-            "from time import time as read\nif read() < 5: return #! clock",
+            "from time import time as read\nif read() < 5: return #! clock true",
             "return datetime.datetime.now() < datetime.datetime.max #! clock",
             "late = datetime.date.today() > datetime.date.max #! clock",
             "time.strftime('%H') #! clock",
@@ -225,12 +225,57 @@ class TimeAndChance(Case):
 
     def test_each_random_number(self):
         self.expect(
-            "if random.random() < 0.01: return #! random",
+            "if random.random() < 0.01: return #! random true",
             "random.choice([charge, reserve])(key) #! random",
             "for _ in range(random.Random(1).randint(1, 2)): reserve(key) #! random",
             "secrets.randbelow(5) #! random",
             "charge(uuid.uuid4(), secrets.token_hex())",
+            "charge(uuid.uuid4().hex, str(uuid.uuid4()))",
+            "[charge, reserve][int(uuid.uuid4()) % 1](key) #! random",
+            "return uuid.uuid4().node > 5 #! random",
             start="",
+        )
+
+    def test_a_clock_or_a_random_number_behind_a_new_partial(self):
+        self.expect(
+            "return functools.partial(datetime.datetime.now)() < datetime.datetime.max #! clock",
+            "read = partial(datetime.date.today)\nread() #! clock",
+            "partial(random.random)() #! random",
+            "assert isinstance(partial(same), partial) and isinstance(OLD, partial) and partial(len, 'a')() == 1",
+            start="",
+            setup="from functools import partial\nOLD = partial(same)",
+        )
+
+    def test_the_count_begins_with_an_unpredictable_value(self):
+        values = "uuid.uuid4().hex", "str(uuid.uuid1())", "secrets.token_hex()", "os.urandom(8).hex()", "Draft().id.hex"
+        self.expect(
+            *(f"if not key: return\nif {it}.startswith('0000'): return #! true\ncharge(key)" for it in values),
+            "it = uuid.uuid4()\nawait status(key)\nif it.hex < '0': return #! true\nawait charge(key)",
+            "now = time.time() #! clock\nif now < 5: return #! true\ncharge(key)",
+            "it = random.random() #! random\nif it > 1: return #! true\ncharge(key)",
+            "logging.error(key)\nif not key: return\ncharge(key)",
+            start="",
+            setup="Draft = dataclasses.make_dataclass('Draft', [('id', object, dataclasses.field("
+            "default_factory=uuid.uuid4))])",
+        )
+
+    def test_a_package_reads_for_its_caller_unless_it_logs(self):
+        setup = """
+            def package(name, result):
+                variables = dict(globals(), __name__=name)
+                exec(compile(f"def read(): return {result}", f"/site-packages/{name}.py", "exec"), variables)
+                return variables["read"]
+            is_late, pick = package("hours", "datetime.datetime.now().hour > 17"), package("lots", "random.random()")
+            make_id, log = package("ids", "os.urandom(8).hex()"), package("structlog.stamps", "time.time()")
+            store = package("models", "uuid.UUID(int=1).int")
+        """
+        self.expect(
+            "return is_late() #! clock",
+            "return pick() #! random",
+            "if make_id() < '0': return #! true\ncharge(key)",
+            "log(); store()\nif not key: return\ncharge(key)",
+            start="",
+            setup=setup,
         )
 
 

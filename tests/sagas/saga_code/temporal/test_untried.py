@@ -14,7 +14,7 @@ from coordinator_saga.temporal_instance import RAISES_ON_LATE_CANCELLATION  # no
 from support import DEFECT, PASS, check_once, load  # noqa: E402
 
 PROGRAM = """\
-import asyncio, datetime, os
+import asyncio, datetime, functools, os
 from coordinator_saga.temporal import *
 from temporalio import activity, common, workflow
 FOREVER = dict(start_to_close_timeout=datetime.timedelta(seconds=5))
@@ -81,6 +81,10 @@ class Untried(unittest.TestCase):
         body = f"{guard}\nit = {PAY.replace('execute', 'start')}\n{guard}\nawait it"
         self.assert_branches(record(body), (2, "true"))
 
+    def test_a_branch_counts_once_a_uuid_is_made(self) -> None:
+        body = f"if not self: return\nif workflow.uuid4().hex < '0': return\nawait {PAY}"
+        self.assert_branches(record(body), (1, "true"))
+
     def test_a_handler_must_be_entered_unless_the_bounds_prevent_it(self) -> None:
         body = f"""
             try: await {PAY}
@@ -104,6 +108,7 @@ class Untried(unittest.TestCase):
         for read, side in (
             ("workflow.now().timestamp()", "clock"), ("workflow.time()", "clock"), ("workflow.time_ns()", "clock"),
             ("workflow.random().random()", "random"), ("workflow.random().randint(0, 5)", "random"),
+            ("workflow.uuid4().int", "random"), ("functools.partial(datetime.datetime.now)().year", "clock"),
         ):
             with self.subTest(read):
                 self.assert_branches(record(f"start = {read}\nawait {PAY}\nreturn start > 3"), (0, side))
