@@ -165,6 +165,17 @@ impl Execution {
         self.thread.as_ref().map_or(TaskSet::EMPTY, |thread| thread.calls(workflow))
     }
 
+    /// Returns the number of forward tasks that may fail in addition to the
+    /// [bounds](crate::Bounds::steps): one for each [fallback](Workflow::fallbacks) that has been
+    /// called. It takes a failure to reach a fallback, so nothing could otherwise fail from then on.
+    pub fn further_failures(&self, workflow: &Workflow) -> u8 {
+        let called = self.history.called & workflow.fallbacks();
+        let retries = workflow.retries(called - self.history.succeeded);
+        // Any larger count is reduced to the maximum anyway.
+        let count = u8::try_from((called - retries).len()).unwrap_or(u8::MAX);
+        count.min(Workflow::MAX_FURTHER_FAILURES)
+    }
+
     /// Returns the first choice that has to be made, and its possible branches.
     pub fn choice(&self) -> Option<(StateId, &[u8])> {
         let mut first = None;

@@ -6,7 +6,8 @@ use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use crate::{
-    Ending, Event, FindingKind, HalfDone, Interruption, Move, StateId, TaskId, TaskSet, Workflow,
+    Ending, Event, Execution, FindingKind, HalfDone, Interruption, Move, StateId, TaskId, TaskSet,
+    Workflow,
     system::{Log, System, agrees},
 };
 
@@ -169,6 +170,17 @@ impl Run {
             repeated: repeated.map(|(_, task)| *task).chain(doubled).collect(),
             events: log.events,
         }
+    }
+
+    /// Returns the number of [further failures](Execution::further_failures) that the run allows.
+    pub fn further_failures(&self, workflow: &Workflow) -> u8 {
+        let mut events = Vec::new();
+        let mut execution = Execution::start(workflow, &mut events);
+        let after = |next: &Move| {
+            execution.apply(workflow, *next, &mut events);
+            execution.further_failures(workflow)
+        };
+        self.moves.iter().map(after).max().unwrap_or(0)
     }
 
     /// Returns the choices that the run makes freely, each once.

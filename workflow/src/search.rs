@@ -42,7 +42,7 @@ const REDUCE_AFTER: u32 = 2_000;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bounds {
     /// The number of forward tasks that may fail. Each may fail on every attempt. Unless this is 0,
-    /// one [fallback](Workflow::fallbacks) may fail in addition.
+    /// fallbacks allow [further failures](crate::Execution::further_failures).
     pub steps: u8,
     /// The number of attempts that may fail among compensations and the other tasks of the
     /// recovery. One of them may be the start of an [outage](Search::without_outage).
@@ -76,8 +76,6 @@ struct State {
     /// The forward tasks that have failed and may be called again.
     failing: TaskSet,
     failed_steps: u8,
-    /// Whether a fallback has failed, which `failed_steps` does not count the first time.
-    has_failed_fallback: bool,
     failed_compensations: u8,
     /// The compensation that has failed on every attempt, and may do so again.
     outage: Option<TaskId>,
@@ -196,7 +194,6 @@ impl Search {
             system,
             failing: TaskSet::EMPTY,
             failed_steps: 0,
-            has_failed_fallback: false,
             failed_compensations: 0,
             outage: None,
         };

@@ -52,6 +52,9 @@ impl Workflow {
     /// The maximum number of services in a run, which is what the core's model checker supports.
     /// The last one hosts any others.
     pub const MAX_SERVICES: u8 = 29;
+    /// The maximum number of [further failures](crate::Execution::further_failures) in a run. Each
+    /// multiplies the runs. The kits have the same limit.
+    pub const MAX_FURTHER_FAILURES: u8 = 3;
 
     /// Validates a definition. A lane that can fail before its first task gets a delay, which is
     /// one more task.
@@ -229,8 +232,8 @@ impl Workflow {
         self.steps
     }
 
-    /// Returns the steps that only a failure reaches. One of them may fail in addition to the
-    /// [bounds](crate::Bounds::steps).
+    /// Returns the steps that only a failure reaches. They allow
+    /// [further failures](crate::Execution::further_failures).
     pub const fn fallbacks(&self) -> TaskSet {
         self.fallbacks
     }

@@ -291,11 +291,10 @@ fn stated_bounds(
     ];
 
     if bounds.steps > 0 && !workflow.fallbacks().is_empty() {
-        stated.push("One step that only a failure reaches may fail in addition".into());
-        if bounds.steps == 1 {
-            stated.push("No ordinary step fails after a fallback has succeeded. To check that the rollback \
-                 then undoes the fallback, let 2 forward tasks fail".into());
-        }
+        stated.push(format!(
+            "One more may fail for each fallback that a run has called, up to {}. A fallback is a step that only a failure reaches",
+            Workflow::MAX_FURTHER_FAILURES
+        ));
     }
     if outage && bounds.compensations > 0 {
         stated.push("A failing compensation may instead fail on every attempt".into());

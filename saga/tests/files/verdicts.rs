@@ -4,6 +4,7 @@ use coordinator_saga::{
     Assumptions, CaveatKind, Checker, MachineReview, Model, Settings, TaskRole, Verdict, fix_all,
     read, review, workflow::FindingKind,
 };
+use serde_json::Value;
 
 fn source(name: &str) -> String {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/samples/verdicts");
@@ -26,8 +27,35 @@ fn a_guarded_fallback_passes() {
         let report = check(&source(&format!("fallback-{name}.json")));
         assert_eq!(report.verdict, Verdict::Passed, "{name}: {}", report.summary);
         assert!(report.bounds.iter().any(|it| it.contains("only a failure reaches")), "{name}");
-        assert!(report.bounds.iter().any(|it| it.contains("after a fallback")), "{name}");
     }
+}
+
+#[test]
+fn a_rollback_after_a_fallback_must_undo_it() {
+    let mut saga: Value = serde_json::from_str(&source("fallback-sound.asl.json")).unwrap();
+    let states = &mut saga["States"];
+    for (name, copy, function) in
+        [("BookHotel", "ChargeCard", "charge-card"), ("CancelHotel", "RefundCard", "refund-card")]
+    {
+        states[copy] = states[name].clone();
+        states[copy]["Parameters"]["FunctionName"] = function.into();
+    }
+    states["ChargeCard"]["Catch"][0]["Next"] = "RefundCard".into();
+    for (name, next) in [
+        ("BookFlight", "ChargeCard"),
+        ("BookTrain", "ChargeCard"),
+        ("ChargeCard", "Done"),
+        ("RefundCard", "CancelFlight"),
+    ] {
+        states[name]["Next"] = next.into();
+    }
+    let report = check(&saga.to_string());
+    assert_eq!(report.verdict, Verdict::Defects, "{}", report.summary);
+    assert!(report.defects[0].message.starts_with("BookTrain stays applied"));
+
+    saga["States"]["RefundCard"]["Next"] = "CancelTrain".into();
+    saga["States"]["CancelTrain"]["Next"] = "CancelFlight".into();
+    assert_eq!(check(&saga.to_string()).verdict, Verdict::Passed);
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! The findings of workflows that go on after a failure or repeat their steps.
 
+use std::collections::BTreeMap;
+
 use coordinator_engine::{
     explore::{Budget, Query, QueryResult, explore},
     simulate::workflow_scenario,
@@ -10,7 +12,7 @@ use coordinator_workflow::{
 
 use crate::{
     agreement::play,
-    builder::{Pair, STEP, catch_all, defects, findings, only},
+    builder::{Builder, Pair, STEP, catch_all, defects, findings, only},
 };
 
 /// Returns the only defect, after checking that the simulator reproduces it.
@@ -60,17 +62,63 @@ fn a_fallback_fails_too() {
 }
 
 #[test]
-fn only_one_fallback_fails_in_addition() {
+fn the_fallback_of_a_fallback_fails_too() {
     let mut pair = Pair::new();
     let second = pair.calls[1];
     let fallback = add_fallback(&mut pair, "Other", second);
     let last = add_fallback(&mut pair, "Last", fallback);
-    pair.rules(last).1.clear();
     assert_eq!(pair.defects(), [""; 0]);
+    pair.rules(last).1.clear();
+    let workflow = pair.builder.build(pair.calls[0]);
+    assert!(only_defect(&workflow).starts_with("A and Last stay applied"));
 
-    let bounds = Bounds { steps: 2, ..Bounds::default() };
-    let result = Search::new(pair.builder.build(pair.calls[0]), bounds).finish();
-    assert!(result.findings[0].message.starts_with("A and Last stay applied"));
+    let bounds = Bounds { steps: 0, ..Bounds::default() };
+    assert_eq!(Search::new(workflow, bounds).finish().findings, []);
+}
+
+/// Returns a saga in which the steps of a stage take each other's place after a refusal. The
+/// rollback after the last stage leaves out the step `forgotten`.
+fn staged(stages: &[&[&str]], forgotten: &str) -> Workflow {
+    let mut builder = Builder::new();
+    let names = stages.iter().copied().flatten();
+    let tasks: BTreeMap<_, _> = names.map(|name| (*name, builder.task(name, STEP))).collect();
+    let fail = builder.fail();
+    let [whole, mut rollback] = ["", forgotten].map(|omitted| {
+        let undone = tasks.iter().filter(|(name, _)| **name != omitted);
+        undone.fold(fail, |next, (_, task)| {
+            let name = format!("Undo{}", builder.0.tasks.len());
+            let undo = builder.task(&name, Role::Compensation(vec![*task]));
+            builder.call(undo, 1, vec![], Some(next))
+        })
+    });
+
+    let mut next = None;
+    for stage in stages.iter().rev() {
+        let mut fallback = None;
+        for name in stage.iter().rev() {
+            let refusal = fallback.map(|next| Catcher { errors: only("Refused"), next });
+            let catch = refusal.into_iter().chain(catch_all(rollback)).collect();
+            fallback = Some(builder.call(tasks[name], 0, catch, next));
+        }
+        (next, rollback) = (fallback, whole);
+    }
+    builder.build(next.unwrap())
+}
+
+#[test]
+fn the_rollback_must_undo_a_fallback_that_has_succeeded() {
+    let shapes: [(&[&[&str]], &str); 4] = [
+        (&[&["Fly", "Ride"], &["Pay"]], "Ride"),
+        (&[&["Fly", "Ride", "Drive"], &["Pay"]], "Drive"),
+        (&[&["Fly", "Ride"], &["Pay", "Bill"]], "Ride"),
+        (&[&["Fly", "Ride"], &["Lodge", "Camp"], &["Pay"]], "Camp"),
+    ];
+    for (stages, forgotten) in shapes {
+        assert_eq!(defects(&staged(stages, "")), [""; 0]);
+        let broken = staged(stages, forgotten);
+        assert_eq!(play(&broken, &findings(&broken)[0].run, 0), ["S1"]);
+        assert!(defects(&broken)[0].starts_with(&format!("{forgotten} stays applied")));
+    }
 }
 
 #[test]

@@ -93,6 +93,13 @@ impl Workflow {
         self.effects().is_none_or(|it| !it.forgetful.contains(&task))
     }
 
+    /// Returns all of these requests but the first of each step.
+    pub(crate) fn retries(&self, requests: TaskSet) -> TaskSet {
+        let steps = self.effects().into_iter().flat_map(|it| &it.requests);
+        let later = steps.flat_map(|step| step.iter().filter(|it| requests.contains(**it)).skip(1));
+        later.copied().collect()
+    }
+
     /// Returns the applied requests of a step if they exceed its [limit](super::Reaction::limits).
     pub fn excess(&self, applied: TaskSet, (step, limit): (TaskId, u8)) -> Option<TaskSet> {
         let requests = self.effects()?.requests.iter().find(|it| it.contains(&step))?;

@@ -31,12 +31,10 @@ impl Search {
         self.frontier.entry(cost).or_default().push_back(edge);
     }
 
-    /// Returns whether a task may fail in addition to the bounds. A fallback runs only once a
-    /// failure has been used up, so it could otherwise never fail under the default bounds.
-    fn is_further_failure(&self, state: &State, task: TaskId) -> bool {
-        self.bounds.steps > 0
-            && !state.has_failed_fallback
-            && self.workflow.fallbacks().contains(task)
+    /// Returns whether the bounds allow the failure of another forward task.
+    fn may_fail_forward(&self, state: &State) -> bool {
+        let further = state.system.execution.further_failures(&self.workflow);
+        self.bounds.steps > 0 && state.failed_steps < self.bounds.steps.saturating_add(further)
     }
 
     /// Counts a failed attempt against the bounds.
@@ -44,11 +42,7 @@ impl Search {
         if !self.workflow.is_forward(task) {
             state.failed_compensations += 1;
         } else if state.failing.insert(task) {
-            if self.is_further_failure(state, task) {
-                state.has_failed_fallback = true;
-            } else {
-                state.failed_steps += 1;
-            }
+            state.failed_steps += 1;
         }
     }
 
@@ -72,7 +66,7 @@ impl Search {
             moves.push((Move::Finish { task, failure: None }, cost));
 
             let is_allowed = if workflow.is_forward(task) {
-                state.failed_steps < self.bounds.steps || self.is_further_failure(state, task)
+                self.may_fail_forward(state)
             } else {
                 state.failed_compensations < self.bounds.compensations
             };

@@ -124,7 +124,6 @@ impl State {
             system: self.system.permuted(by),
             failing: by.set(self.failing),
             failed_steps: self.failed_steps,
-            has_failed_fallback: self.has_failed_fallback,
             failed_compensations: self.failed_compensations,
             outage: self.outage.map(|it| by.task(it)),
             exit: self.exit.map(|it| by.state(it)),

@@ -16,16 +16,20 @@ export const UNLIMITED = 1_000;
 const MAX_SLOW_RETRIES = 30;
 /** The number of inputs after which a run beyond the bounds is given up. */
 const MAX_FURTHER_INPUTS = 100;
+/** The number of failures that fallbacks may add to the bound of a run. */
+const MAX_FURTHER_FAILURES = 3;
 export const REMEDY = 'pass random values and times as arguments, and keep no state between runs';
 
 /** Follows one path through the tree, and extends it with a node for each new input. */
 export class Walk {
-  /** @type {Map<string, { count: number, last: number, isRecovery: boolean, isFallback: boolean }>} The requests that have used the budget. */
+  /** @type {Map<string, { count: number, last: number, isRecovery: boolean }>} The requests that have used the budget. */
   #failed = new Map();
   /** @type {Map<string, { count: number, last: number }>} The latest sample result of each request, and how many in a row were not the first. */
   #polled = new Map();
   /** @type {Map<Call | Timer, number>} The calls and timers that earlier nodes have started. */
   #started = new Map();
+  /** @type {Map<string, string>} The step of each request so far that only a failure reaches. */
+  #fallbacks = new Map();
   #hasOvertaken = false;
   /** @type {{ edge: Edge, count: number } | undefined} */
   #repeating;
@@ -51,6 +55,8 @@ export class Walk {
         `\`${slow.declared.name}\` is repeated more than ${MAX_SLOW_RETRIES} times with other calls in between; limit the loop`,
       );
     if (this.#failed.size === 0) for (const call of execution.calls) this.recorder.usual.add(call.declared.name);
+    for (const { key, declared } of execution.calls)
+      if (declared.role === 'step' && !this.recorder.usual.has(declared.name)) this.#fallbacks.set(key, declared.name);
     const timers = only ? [] : [...execution.timers];
     const changes = this.#changes(execution.calls, timers);
     const edges = execution.calls.flatMap((call) => this.#edges(call, Boolean(only) && call !== only));
@@ -156,9 +162,11 @@ export class Walk {
     return { abandons, starts };
   }
 
-  /** Returns whether a call is a step that only a failure reaches. @param {Call} call */
-  #isFallback({ declared }) {
-    return declared.role === 'step' && !this.recorder.usual.has(declared.name);
+  /** It takes a failure to reach a fallback, so each allows one more. The retries of a fallback allow none. */
+  #furtherFailures() {
+    const succeeded = [...this.#fallbacks].filter(([key]) => this.#polled.has(key));
+    const others = [...this.#fallbacks].filter(([key]) => !this.#polled.has(key));
+    return Math.min(succeeded.length + new Set(others.map(([, name]) => name)).size, MAX_FURTHER_FAILURES);
   }
 
   /** @param {Call} call */
@@ -167,15 +175,13 @@ export class Walk {
     if (this.#failed.has(call.key)) return true;
     const used = [...this.#failed.values()].filter(({ isRecovery }) => isRecovery === call.isRecovery);
     if (call.isRecovery) return used.length < compensationFailures;
-    // A fallback runs only after a failure has used the bound, so one failure of a fallback is free.
-    const hasFallback = this.#isFallback(call) || used.some(({ isFallback }) => isFallback);
-    return used.length < stepFailures + Number(hasFallback && stepFailures > 0);
+    return stepFailures > 0 && used.length < stepFailures + this.#furtherFailures();
   }
 
   /** @param {Call} call */
   #charge(call) {
     const { key, isRecovery } = call;
-    const record = this.#failed.get(key) ?? { count: 0, last: 0, isRecovery, isFallback: this.#isFallback(call) };
+    const record = this.#failed.get(key) ?? { count: 0, last: 0, isRecovery };
     this.#failed.set(key, record);
     return record;
   }

@@ -1,5 +1,5 @@
-//! Lists the runs of a failure table: each single failure, and each failure of a fallback or of the
-//! recovery that follows it.
+//! Lists the runs of a failure table: each single failure, and the failures that its fallbacks
+//! and its recovery allow.
 
 use coordinator_workflow::{
     Execution, FailureKind, Injection, Interruption, Move, Run, Script, TaskId, Workflow,
@@ -19,8 +19,8 @@ struct Trial {
     from: usize,
     cancellation: Option<(Interruption, TaskId)>,
     has_chosen: bool,
-    has_failed: bool,
-    has_failed_fallback: bool,
+    /// The number of forward tasks that have failed. A cancellation counts as one.
+    failures: u8,
 }
 
 struct Trials<'a> {
@@ -116,7 +116,7 @@ impl Trials<'_> {
             match next {
                 _ if index < trial.from || self.is_full() => {}
                 Move::Finish { task, failure: None } => {
-                    self.fail(trial, index, task);
+                    self.fail(trial, index, task, execution.further_failures(workflow));
                     if execution.may_interrupt(workflow, Interruption::Cancellation) {
                         self.cancel(trial, index, task);
                     }
@@ -139,22 +139,22 @@ impl Trials<'_> {
     }
 
     fn cancel(&mut self, trial: &Trial, index: usize, task: TaskId) {
-        if trial.has_failed || !self.workflow.is_forward(task) {
+        if trial.failures > 0 || !self.workflow.is_forward(task) {
             return;
         }
         let cancellation = Some((Interruption::Cancellation, task));
         let script = Script { interrupt: cancellation, ..trial.script(index) };
         let run = Run::default();
-        self.add(script, &Trial { run, from: index, cancellation, has_failed: true, ..*trial });
+        self.add(script, &Trial { run, from: index, cancellation, failures: 1, ..*trial });
     }
 
-    /// Makes the attempt at this index fail in each way: once, and on every attempt.
-    fn fail(&mut self, trial: &Trial, index: usize, task: TaskId) {
+    /// Makes the attempt at this index fail in each way: once, and on every attempt. `further` is
+    /// the number of forward tasks that may fail after the first.
+    fn fail(&mut self, trial: &Trial, index: usize, task: TaskId, further: u8) {
         let Settings { bounds, outage, .. } = self.settings;
         let is_forward = self.workflow.is_forward(task);
-        let is_further = self.workflow.fallbacks().contains(task) && !trial.has_failed_fallback;
         let is_allowed = if is_forward {
-            bounds.steps > 0 && (!trial.has_failed || is_further)
+            bounds.steps > 0 && trial.failures <= further
         } else {
             bounds.compensations > 0
         };
@@ -164,9 +164,7 @@ impl Trials<'_> {
 
         // Nothing else fails after a failure of the recovery.
         let from = if is_forward { index + 1 } else { usize::MAX };
-        let has_failed_fallback = trial.has_failed_fallback || is_further;
-        let failed =
-            Trial { run: Run::default(), from, has_failed: true, has_failed_fallback, ..*trial };
+        let failed = Trial { run: Run::default(), from, failures: trial.failures + 1, ..*trial };
         let repeats: &[u16] = if is_forward || outage { &[1, MAX_ATTEMPTS] } else { &[1] };
         let failures = (0..=u8::MAX).zip(&self.workflow.task(task).failures);
         for (failure, _) in failures.filter(|(_, way)| is_forward || !reaches_service(way.kind)) {

@@ -159,6 +159,24 @@ ATTEMPTS: dict[str, list[Attempt]] = {
                      "        cancel(order_id, cancel_air)\n        try:\n            book_rail"),
                     ("cancel_air, cancel_rail)", "cancel_rail)")]),
     ],
+    "forgotten-fallback.py": [
+        (DEFECT, "book_rail stays applied", []),
+        (DEFECT, "book_bus stays applied", [("refund, cancel_air", "refund, cancel_rail, cancel_air")]),
+        (PASS, "", [("refund, cancel_rail", "refund, cancel_bus, cancel_rail")]),
+        # With a second fallback, only a third failure reaches the rollback.
+        (DEFECT, "book_rail stays applied", [
+            ("first(order_id, charge)", "first(order_id, charge, invoice)"),
+            ("charge: refund}", "charge: refund, invoice: void}"), ("book_bus},", "book_bus, charge: invoice},"),
+            ("handovers=", "errors={charge: []}, handovers="),
+            ("refund, cancel_bus, cancel_rail", "void, refund, cancel_bus"),
+        ]),
+        (PASS, "", [("refund, cancel_bus", "refund, cancel_rail, cancel_bus")]),
+    ],
+    "forgotten-fallback.mjs": [
+        (DEFECT, "bookRail stays applied", []),
+        (DEFECT, "bookBus stays applied", [("refund, cancelAir", "refund, cancelRail, cancelAir")]),
+        (PASS, "", [("refund, cancelRail", "refund, cancelBus, cancelRail")]),
+    ],
     # No check can know of a status that neither the code nor the declaration names.
     "omitted-status.py": [
         (PASS, "'declined'", []),

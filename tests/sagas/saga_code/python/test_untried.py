@@ -121,7 +121,7 @@ class Fallbacks(unittest.TestCase):
         self.assertFalse(self.fails_again("charge(key, 'again')"))
         self.assertFalse(self.fails_again("reserve(key)", "if status(key): return reserve(key)"))
 
-    def test_a_run_has_one_further_failure(self):
+    def test_the_retry_of_a_fallback_does_not_fail(self):
         recording = record(self.BODY % ("pass", "\n  try: reserve(key)\n  except Exception: reserve(key, 'again')"))
         self.assertEqual([it["on"] for it in follow(recording, "charge!", "reserve!")["edges"]], ["result"])
 

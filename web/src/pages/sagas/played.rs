@@ -7,7 +7,9 @@ use coordinator_engine::{
     simulate::workflow_scenario,
 };
 use coordinator_saga::{FindingReport, Settings};
-use coordinator_workflow::{FailureKind, Kind, Outcome, Role, Run, TaskId, Workflow};
+use coordinator_workflow::{
+    FailureKind, Injection, Kind, Move, Outcome, Role, Run, Script, StateId, TaskId, Workflow,
+};
 use serde::Deserialize;
 use yew::Reducible as _;
 
@@ -28,6 +30,8 @@ pub(super) struct Path {
     /// The scenario that plays it.
     pub(super) scenario: Scenario,
     caption: String,
+    /// Whether its finding may quote a result of code, which an export must not contain.
+    may_quote_result: bool,
     /// The same run with its finding as the title.
     titled: Option<Rc<Simulated>>,
 }
@@ -44,12 +48,14 @@ impl Path {
         }
 
         let outcome = run.outcome(workflow).into();
-        Ok(Self { run: run.into(), outcome, scenario, caption, titled: None })
+        let is_unusual = |next: &Move| matches!(next, Move::Choose { branch: 1.., .. });
+        let may_quote_result = workflow.reactions().is_some() && run.moves.iter().any(is_unusual);
+        Ok(Self { run: run.into(), outcome, scenario, caption, may_quote_result, titled: None })
     }
 
     /// Makes a finding the title of the exported run.
     pub(super) fn titled(self, finding: Option<&FindingReport>) -> Self {
-        let titled = finding.and_then(|finding| {
+        let titled = finding.filter(|_| !self.may_quote_result).and_then(|finding| {
             let mut draft = self.scenario.draft();
             draft.notes.title = shortened(&finding.message);
             Some(RunState::new(&Link::new(draft.build().ok()?)).run)
@@ -87,6 +93,7 @@ struct ModelText {
 struct Decisions {
     /// The task, the attempt and the kind of each failure.
     failures: Vec<(TaskId, u16, u8)>,
+    choices: Vec<(StateId, u8)>,
 }
 
 /// Raises the bounds as far as possible to cover the failed tasks of a run.
@@ -102,20 +109,25 @@ pub(super) fn covering(mut settings: Settings, scenario: &Scenario) -> Settings 
 }
 
 /// Counts the failing steps of a run, and the failed attempts of its recovery. One outage may count
-/// as one attempt, and one fallback may fail in addition.
+/// as one attempt, and the failures that fallbacks allow do not count.
 fn failure_counts(scenario: &Scenario, has_outage: bool) -> Option<(usize, usize)> {
     let program = scenario.program.as_ref()?;
     let workflow = program.workflow()?;
-    let mut failures = serde_json::from_str::<ModelText>(program.text()).ok()?.decisions.failures;
+    let Decisions { mut failures, choices } =
+        serde_json::from_str::<ModelText>(program.text()).ok()?.decisions;
 
     // A link may name a task that does not exist.
     failures.retain(|it| usize::from(it.0.0) < workflow.definition().tasks.len());
-    failures.sort_unstable_by_key(|it| it.0.0);
+    failures.sort_unstable_by_key(|it| (it.0.0, it.1));
     let (steps, recovery): (Vec<_>, Vec<_>) = failures
         .chunk_by(|one, other| one.0 == other.0)
         .partition(|it| workflow.is_forward(it[0].0));
-    let has_fallback = steps.iter().any(|it| workflow.fallbacks().contains(it[0].0));
-    let steps = steps.len() - usize::from(has_fallback && steps.len() > 1);
+
+    let inject = |&(task, _, index): &_| Injection { task, failure: Some(index), times: Some(1) };
+    let script =
+        Script { failures: failures.iter().map(inject).collect(), choices, interrupt: None };
+    let further = script.run(workflow).map_or(0, |run| run.further_failures(workflow));
+    let steps = steps.len().saturating_sub(further.into()).max(steps.len().min(1));
 
     // A recording's bounds count requests, not attempts, and it cannot be searched beyond them.
     if workflow.reactions().is_some() {
