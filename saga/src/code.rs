@@ -21,7 +21,7 @@ mod returns;
 mod tasks;
 mod tree;
 
-use coordinator_workflow::{Bounds, Finding, Reaction, StateId, TaskId, Workflow};
+use coordinator_workflow::{Bounds, Finding, Origin, Reaction, StateId, TaskId, Workflow};
 use endings::Provenance;
 pub use recording::MAX_RECORDING;
 pub(crate) use recording::PREFIX;
@@ -34,7 +34,7 @@ use crate::{
     edit::{Case, Change},
     error::printable,
     importer::{Importer, requirement_fix},
-    privacy,
+    privacy::{self, Lowered},
     yaml::Node,
 };
 
@@ -134,7 +134,7 @@ pub(crate) fn import(first: &str, second: &str, bounds: Bounds) -> Result<Import
 
     let file = printable(&recording.file);
     let in_file = |error| CodeError { file: Some(file.clone()), error };
-    let (definition, mut reactions) = fold::fold(&recording, &tree).map_err(in_file)?;
+    let (definition, mut reactions, values) = fold::fold(&recording, &tree).map_err(in_file)?;
     reactions.is_partial = !gaps.is_empty();
     let is_sampled = has_run && !gaps::has_bad_sample(&tree);
     if !is_sampled {
@@ -156,9 +156,9 @@ pub(crate) fn import(first: &str, second: &str, bounds: Bounds) -> Result<Import
         Some(origin)
     };
     let is_method = |name: &str| recording.declared(name).is_some();
-    let definition = crate::import::with_task_origins(definition, origin);
+    let lowered = with_values(crate::import::with_task_origins(definition, origin), values);
     let picture =
-        privacy::workflow_with_methods(definition, &is_method, &mut notes).map_err(in_file)?;
+        privacy::workflow_with_methods(lowered, &is_method, &mut notes).map_err(in_file)?;
     let workflow = Workflow::with_reactions(picture.definition().clone(), reactions)
         .map_err(|invalid| in_file(invalid.into()))?
         .with_origins(picture.origins().cloned().unwrap_or_default());
@@ -175,6 +175,15 @@ pub(crate) fn import(first: &str, second: &str, bounds: Bounds) -> Result<Import
         assumed_outcomes: if has_run { outcomes::assumed(&recording) } else { Vec::new() },
     };
     Ok(Imported { machine, code, provenance, doubts, accepted, warnings, waivers })
+}
+
+/// Adds the origins of the states that stand for results.
+fn with_values((definition, mut origins): Lowered, values: fold::Values) -> Lowered {
+    for (state, value) in values {
+        let origin = Origin::new(&definition.states[usize::from(state.0)].name, []);
+        origins.insert(state, Origin { result: Some(value), ..origin });
+    }
+    (definition, origins)
 }
 
 /// The importer of recorded code. Its input is two recordings rather than a document, so [`import`]

@@ -45,9 +45,9 @@ pub(crate) fn workflow_with_methods(
         format!("{PLACEHOLDER}{number}{}", &word[stem.len()..])
     };
 
-    for name in
-        names(&mut definition).into_iter().chain(origins.values_mut().map(|it| &mut it.name))
-    {
+    let sources =
+        origins.values_mut().flat_map(|it| [Some(&mut it.name), it.compensation.as_mut()]);
+    for name in names(&mut definition).into_iter().chain(sources.flatten()) {
         *name = name.split(' ').map(&mut hide).collect::<Vec<_>>().join(" ");
     }
 

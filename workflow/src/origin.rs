@@ -1,8 +1,8 @@
 //! The relation between the states of a model and their source.
 
-use alloc::{collections::BTreeMap, string::String, vec::Vec};
+use alloc::{collections::BTreeMap, format, string::String, vec::Vec};
 
-use crate::StateId;
+use crate::{StateId, Workflow};
 
 /// The part of the source that a state, and the task that it calls, stand for.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -20,12 +20,27 @@ pub struct Origin {
     pub is_stand_in: bool,
     /// Whether each call of the task adds to a number or a list, even if there is nothing to undo.
     pub accumulates: bool,
+    /// Whether code declares the task as a compensation, even if it undoes no request.
+    pub is_compensation: bool,
+    /// The compensation that code declares for this step, even if no run calls it.
+    pub compensation: Option<String>,
+    /// The value, as code, if the state stands for a result of a call.
+    pub result: Option<String>,
 }
 
 impl Origin {
     /// Creates the origin of an ordinary state.
     pub fn new(name: &str, items: impl IntoIterator<Item = u32>) -> Self {
         Self { name: name.into(), items: items.into_iter().collect(), ..Self::default() }
+    }
+}
+
+impl Workflow {
+    /// Returns the name of a state, with the [result](Origin::result) that it stands for.
+    pub(crate) fn label(&self, state: StateId) -> String {
+        let name = &self.state(state).name;
+        let result = self.origins().and_then(|all| all.get(&state)?.result.as_ref());
+        result.map_or_else(|| name.clone(), |result| format!("{name} ({result})"))
     }
 }
 

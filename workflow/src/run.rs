@@ -231,8 +231,8 @@ impl Move {
             Self::Choose { state, branch } => {
                 let state = workflow.state(state);
                 let next = state.kind.successors().get(usize::from(branch)).copied();
-                let next = next.map_or("?", |next| &workflow.state(next).name);
-                workflow.control().describe_choice(&state.name, next)
+                let next = next.map_or_else(|| "?".into(), |next| workflow.label(next));
+                workflow.control().describe_choice(&state.name, &next)
             }
             Self::Interrupt(it) if workflow.is_crash(it) => "the process crashes".into(),
             Self::Interrupt(Interruption::Deadline) => "the deadline passes".into(),

@@ -65,7 +65,7 @@ pub(super) fn headline(workflow: &Workflow, finding: &Finding) -> Option<String>
             return None;
         }
         Kind::FailedCompensation | Kind::SilentOutage => format!("{stay} and nobody is alerted"),
-        Kind::NoCompensation => format!("{stay}, because nothing undoes it"),
+        Kind::NoCompensation => format!("{stay}, because the code never undoes it"),
         Kind::LostInput => format!("{stay}, because its compensation gets no id"),
         Kind::Cancellation => stay,
         Kind::UncaughtError | Kind::SkippedCompensation | Kind::UncompensatedBranch => {

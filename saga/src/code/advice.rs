@@ -182,6 +182,7 @@ fn past_final_step(workflow: &Workflow, finding: &Finding, words: &Words) -> Opt
     let is_final = |attempt: &Attempt| {
         attempt.failure.is_none()
             && workflow.opposites(attempt.task).is_empty()
+            && origin(workflow, attempt.task).compensation.is_none()
             && matches!(workflow.task(attempt.task).role, Role::Step { optional: false, .. })
     };
     let place = attempts.iter().rposition(is_final)?;
@@ -322,8 +323,28 @@ fn false_success(workflow: &Workflow, finding: &Finding) -> String {
     }
 }
 
+/// Returns the advice for a step whose declared compensation `undo` no run calls.
+fn uncalled(workflow: &Workflow, finding: &Finding, name: &str, undo: &str) -> String {
+    let failed = Attempt::all(workflow, finding).into_iter().rfind(|it| it.failure.is_some());
+    match failed.map(|it| (it.task, declared_name(workflow, it.task))) {
+        Some((_, other)) if other == name => {
+            format!("Call {undo} when {name} itself fails, with an id that you send with {name}")
+        }
+        Some((task, other)) if is_afterthought(workflow, finding, task) => format!(
+            "If the saga is complete without {other}, catch its error and go on. Otherwise call {undo}"
+        ),
+        Some((_, other)) => format!("Call {undo} when {other} fails"),
+        None => format!("Call {undo} on this path"),
+    }
+}
+
 /// Returns the advice for a step that no run compensates.
 fn uncompensated(workflow: &Workflow, finding: &Finding, name: &str, words: &Words) -> String {
+    let step = finding.state.and_then(|it| workflow.callee(it));
+    if let Some(undo) = step.and_then(|it| origin(workflow, it).compensation) {
+        return uncalled(workflow, finding, name, &undo);
+    }
+
     let failed = Attempt::all(workflow, finding).into_iter().find(|it| it.failure.is_some());
     let advice = match failed.map(|it| (it.task, declared_name(workflow, it.task))) {
         Some((task, other)) if other == name && is_retried(workflow, finding, task) => format!(

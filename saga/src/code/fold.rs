@@ -1,6 +1,6 @@
 //! Folds a tree into reactions, by merging its equal subtrees.
 //!
-//! The model lets only tasks succeed or fail, so signals, tests and choices among sample results
+//! The model lets only tasks succeed or fail, so signals, tests and choices among declared results
 //! become branches of one choice. It is made before the function waits for a call, or after the
 //! call has returned.
 
@@ -17,7 +17,10 @@ use super::{
     recording::{self, Kit, Recording, To},
     tree::{Chosen, Edge, Event, Node, Tree},
 };
-use crate::Error;
+use crate::{Error, error::printable};
+
+/// The result that each state stands for, as code. Names cannot have it, because links store them.
+pub(super) type Values = BTreeMap<StateId, String>;
 
 struct Folder<'a, 'b> {
     tree: &'b Tree<'a>,
@@ -29,13 +32,14 @@ struct Folder<'a, 'b> {
     /// The state that names each branch of the choice.
     branches: Vec<StateId>,
     lookups: BTreeMap<TaskId, Lookup>,
+    values: Values,
     is_too_large: bool,
 }
 
 pub(super) fn fold(
     recording: &Recording,
     tree: &Tree<'_>,
-) -> Result<(Definition, Reactions), Error> {
+) -> Result<(Definition, Reactions, Values), Error> {
     let mut picture = Picture::new(recording, tree);
     let usual = picture.label("no other input arrives", 0);
     let mut folder = Folder {
@@ -46,6 +50,7 @@ pub(super) fn fold(
         targets: vec![Target::Skip; tree.nodes.len()],
         branches: vec![usual],
         lookups: BTreeMap::new(),
+        values: Values::new(),
         is_too_large: false,
     };
 
@@ -60,7 +65,9 @@ pub(super) fn fold(
         lookups: folder.lookups.into_values().collect(),
     };
 
-    let Folder { mut picture, reactions: mut nodes, targets, branches, is_too_large, .. } = folder;
+    let Folder {
+        mut picture, reactions: mut nodes, targets, branches, values, is_too_large, ..
+    } = folder;
     if is_too_large {
         let advice = "check a part of it, or declare fewer signals and results";
         return Err(Error::new(
@@ -85,7 +92,7 @@ pub(super) fn fold(
         nodes,
         effects: Some(effects),
     };
-    Ok((picture.finish(), reactions))
+    Ok((picture.finish(), reactions, values))
 }
 
 impl<'a> Folder<'a, '_> {
@@ -259,7 +266,10 @@ impl<'a> Folder<'a, '_> {
                     0 if !self.is_detour(node, edge) => (Input::Branch(0), self.target(edge)),
                     _ => {
                         let label =
-                            format!("{name} returns its sample result {}", index.saturating_add(1));
+                            format!("{name} returns its result {}", index.saturating_add(1));
+                        let state = self.picture.label(&label, request.line);
+                        let value = request.declared.and_then(|it| it.results.0.get(*index));
+                        self.values.extend(value.map(|value| (state, printable(value))));
                         self.branch(node, edge, &label, request.line)
                     }
                 };

@@ -94,6 +94,8 @@ impl Request<'_> {
         let mut origin = Origin::new(&name, (number > 1).then_some(number));
         origin.lacks_id = self.call.is_some_and(|it| it.blind);
         origin.awaits_signal = self.call.is_none();
+        origin.is_compensation = self.role() == Some(Role::Compensation);
+        origin.compensation = self.declared.and_then(|it| it.compensation.clone());
         origin
     }
 

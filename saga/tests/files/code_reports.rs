@@ -32,7 +32,10 @@ fn with(recording: &str, fields: &str) -> MachineReview {
 fn a_dual_write_shows_the_commit_succeeding_and_the_publication_failing() {
     let review = review(DUAL_WRITE, "", "");
     let defect = &review.defects[0];
-    assert_eq!(defect.message, "If publish fails, commit stays applied, because nothing undoes it");
+    assert_eq!(
+        defect.message,
+        "If publish fails, commit stays applied, because the code never undoes it"
+    );
     assert!(defect.fix.contains("outbox"), "{}", defect.fix);
 }
 
@@ -144,4 +147,49 @@ fn a_link_has_the_acceptance_of_an_outage() {
         link.qualify(&mut opened, settings);
         assert_eq!((sent.verdict, opened.verdict), (verdict, verdict), "{}", sent.summary);
     }
+}
+
+#[test]
+fn a_compensation_that_no_run_calls_is_named() {
+    let declared = r#""commit","role":"step","compensation":"revert"},{"name":"revert","role":"compensation"}"#;
+    let defect = review(DUAL_WRITE, r#""commit","role":"step"}"#, declared).defects.remove(0);
+    assert!(defect.message.ends_with("the code never undoes it"), "{}", defect.message);
+    assert_eq!(defect.fix, "Call revert when publish fails");
+}
+
+#[test]
+fn a_compensation_is_not_listed_as_harmless() {
+    // No run calls `draft`, so `publish` undoes nothing.
+    let recording = DUAL_WRITE
+        .replace(r#""commit","role":"step""#, r#""commit","role":"no-effect""#)
+        .replace(r#""publish","role":"step""#, r#""publish","role":"compensation""#);
+    let step = r#""declared":[{"name":"draft","role":"step","compensation":"publish"},"#;
+    assert_eq!(review(&recording, r#""declared":["#, step).table.unwrap().harmless, ["commit"]);
+}
+
+#[test]
+fn a_function_that_has_not_run_has_no_table() {
+    let missing = r#""commit","role":"step","missing":["results"]"#;
+    assert_eq!(review(DUAL_WRITE, r#""commit","role":"step""#, missing).table, None);
+}
+
+#[test]
+fn a_report_shows_the_value_of_a_result_but_a_link_does_not() {
+    let text = r#"{"saga-code":3,"kit":"python","name":"f","file":"main.py","line":1,
+"declared":[{"name":"charge","role":"step","results":["'paid'","'held'"]}],"calls":[{"name":"charge","line":2}],
+"nodes":[{"starts":[0],"edges":[{"on":"result","call":0,"to":1},{"on":"result","call":0,"index":1,"to":2}]},
+{"end":{"kind":"succeeded"}},{"end":{"kind":"failed","label":""}}]}"#
+        .replace('\n', "");
+    let settings = Settings::default();
+    let checker = Checker::of_code(&text, &text, settings).unwrap();
+    let workflow = checker.document().machines[0].workflow().unwrap().clone();
+    let review = checker.finish().machines.remove(0);
+    let (defect, clause) = (&review.defects[0], "charge returns its result 2 ('held')");
+    assert!(defect.message.contains(clause), "{}", defect.message);
+    assert_eq!(defect.failures, [clause]);
+
+    let saved = Assumptions::default();
+    let attachment = Attachment::new(Format::Code, &workflow, &review, &saved, settings);
+    let linked = json!([workflow.definition(), workflow.reactions(), attachment]).to_string();
+    assert!(!linked.contains("held"), "{linked}");
 }

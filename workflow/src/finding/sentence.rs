@@ -51,7 +51,7 @@ pub(super) fn message(
         FindingKind::IgnoredFailure if is_code || evidence.cause.is_none() => {
             format!("The saga succeeds without {missing}{when}{rest}")
         }
-        FindingKind::NoCompensation if is_code => format!("{stay}: nothing undoes it{when}"),
+        FindingKind::NoCompensation if is_code => format!("{stay}: the code never undoes it{when}"),
         FindingKind::AppliedTwice => format!("A step is applied twice{when}: {stay}"),
         FindingKind::WaitsForever => format!("The saga waits forever{when}{rest}"),
         FindingKind::FailedWorkflowTask => format!(
@@ -149,7 +149,7 @@ fn phrases(workflow: &Workflow, cause: Cause) -> (String, String) {
             (format!("{} {}", task.name, kind.phrase()), format!("{noun} of {}", task.name))
         }
         Cause::Choice { next, .. } if workflow.reactions().is_some() => {
-            (workflow.state(next).name.clone(), "the input".into())
+            (workflow.label(next), "the input".into())
         }
         Cause::Choice { state, next } => {
             let (state, next) = (&workflow.state(state).name, &workflow.state(next).name);

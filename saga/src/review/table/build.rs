@@ -40,7 +40,8 @@ pub(crate) fn add(
             review.headline
         );
     }
-    review.table = Some(table);
+    // A function that has not run has no rows.
+    review.table = Some(table).filter(|table| table.is_pasted || !table.rows.is_empty());
 }
 
 fn table(
@@ -164,6 +165,7 @@ fn harmless(workflow: &Workflow) -> Vec<String> {
         if own.role == Role::NoEffect
             && is_call
             && !origin.lacks_id
+            && !origin.is_compensation
             && !names.contains(&origin.name)
         {
             names.push(origin.name);
