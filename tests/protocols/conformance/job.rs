@@ -38,7 +38,8 @@ fn report(job: &JobBuilder) -> CheckReport {
 #[cfg_attr(playground, ignore)]
 fn a_job_configured_by_setting_names_gives_the_same_report_as_the_check_api() {
     let text = "crashes=1&recoveries=1&votes=all&async&timeouts=1&goal=violated&memory=64";
-    let query = SearchSettings::parse(text).unwrap().of(two_phase(2));
+    let mut query = SearchSettings::parse(text).unwrap().of(two_phase(2));
+    query.tries_every_order = true;
     let mut check = Check::new(&query).unwrap();
     check.finish();
     let settings: Vec<_> =
