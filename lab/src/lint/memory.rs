@@ -123,12 +123,9 @@ impl Lints<'_, '_> {
     pub(super) fn counters(&mut self) {
         let mut grows = vec![];
         for way in self.ways.iter().filter(|way| is_repeatable(way)) {
-            let mut asked = 0;
-            for step in &way.steps {
-                let Step::Does(statement) = step else {
-                    asked |= step.read();
-                    continue;
-                };
+            let conditions = way.steps.iter().filter(|step| matches!(step, Step::Asks(_)));
+            let asked = conditions.fold(0, |all, step| all | step.read());
+            for statement in way.statements() {
                 let StatementKind::Assign { place, value } = &statement.kind else { continue };
                 let adds = matches!(value, Expression::Binary { operator: Operator::Add, .. });
                 // A condition on any variable that this path changes may be the limit.
@@ -146,8 +143,8 @@ impl Lints<'_, '_> {
             }
 
             let message = format!(
-                "`{0}` can grow without limit, so a search would never finish. Add a guard such as `if {0} < 3 {{ … \
-                    }}`.",
+                "This handler sets no limit on `{0}`. If it can run any number of times, a search never \
+                 finishes. Add a guard such as `if {0} < 3 {{ … }}`.",
                 info.name,
             );
             self.warn(span, message, "state-machine");

@@ -115,11 +115,13 @@ fn a_counter_without_a_bound() {
     );
     warns(
         &[counts],
-        &["133:34: `asked` can grow without limit, so a search would never finish. \
-             Add a guard such as `if asked < 3 { … }`."],
+        &["133:34: This handler sets no limit on `asked`. If it can run any number of times, \
+             a search never finishes. Add a guard such as `if asked < 3 { … }`."],
     );
     let bounded = ("{ asked += 1;", "{ if asked < 3 { asked += 1 };");
     warns(&[counts, bounded], &[]);
+    let tested_later = ("{ asked += 1;", "{ asked += 1; if asked == 3 { asked = 0 };");
+    warns(&[counts, tested_later], &[]);
 }
 
 #[test]
