@@ -31,6 +31,7 @@ mod horizon;
 mod lexer;
 mod lint;
 mod nearest;
+mod numbers;
 mod parser;
 mod path;
 mod process;

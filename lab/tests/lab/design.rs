@@ -219,3 +219,18 @@ fn keeps_is_looked_up_by_role_and_state() {
     assert!(!program.keeps(Role::Coordinator, "WAIT"));
     assert!(!program.keeps(Role::Participant, "COMMIT"));
 }
+
+#[test]
+fn only_a_test_for_the_end_or_an_index_counts_to_a_size() {
+    let source = include_str!("../../templates/saga-orchestrated.lab");
+    let counts_to_five = |test| {
+        assert!(source.contains("next == count(services)"));
+        Program::parse(&source.replace("next == count(services)", test)).unwrap().counts_to(5)
+    };
+    for test in ["next == 5", "4 == next", "next >= 5", "next > 4", "nth(services, 4) == me"] {
+        assert!(counts_to_five(test), "{test}");
+    }
+    for test in ["next == count(services)", "next < 5", "next > 5", "next + 5 == 10"] {
+        assert!(!counts_to_five(test), "{test}");
+    }
+}

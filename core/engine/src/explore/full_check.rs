@@ -47,6 +47,8 @@ pub struct FullCheck {
     has_small_case: bool,
     /// Whether a program may also be checked with more participants, because nobody chose its size.
     has_larger_cases: bool,
+    /// Whether the larger cases were left out, because the program is written for the given size.
+    pub has_fixed_size: bool,
     /// The searches that have no result yet.
     waiting: VecDeque<PlannedSearch>,
     /// The first of them, once it has begun.
@@ -101,6 +103,7 @@ impl FullCheck {
             assumptions,
             has_small_case: size(Size::Small) < size(Size::Given),
             has_larger_cases,
+            has_fixed_size: false,
             waiting: VecDeque::new(),
             running: None,
             finished: Vec::new(),
@@ -165,7 +168,20 @@ impl FullCheck {
 
     /// Returns the assumption that would exclude the failure, once nothing has refuted it.
     pub fn suggestion(&self) -> Option<Assumption> {
-        self.suggestion.filter(|_| self.is_finished())
+        let is_plausible =
+            |it: &Assumption| *it != Assumption::ReliableNetwork || self.may_trust_network();
+        self.suggestion.filter(|it| self.is_finished() && is_plausible(it))
+    }
+
+    /// Returns whether the protocol might be designed for a reliable network. A saga exists because
+    /// calls fail, and a protocol that has survived some faults of the network is meant to survive
+    /// all, so their failures are bugs.
+    fn may_trust_network(&self) -> bool {
+        let survived = |it: &FinishedSearch| {
+            it.result == QueryResult::None && it.planned.row.disturbs_network()
+        };
+        self.query.scenario.info().family != ProtocolFamily::Saga
+            && !self.finished.iter().any(survived)
     }
 
     /// Returns the result so far as a check of the failing search, or else of `passed`.
@@ -204,23 +220,29 @@ impl FullCheck {
         let PlannedSearch { row, ref query, is_required, .. } = search.planned;
         let is_random = search.planned.random_runs().is_some();
         match search.result {
-            QueryResult::None if row.is_trial() => {}
-            _ if row.is_trial() => {
-                let size = query.scenario.votes.len();
-                self.waiting.retain(|it| it.query.scenario.votes.len() < size);
-            }
             QueryResult::Found(run) => {
                 // A search that tests a suggestion has its timing, but the run needs no assumption.
                 let mut query = query.clone();
                 query.trusts_timer_lengths &=
                     self.assumptions.contains(&Assumption::ReliableNetwork);
                 let mut failure = Failure { query, run, source: Source::Search };
+                let given = self.query.scenario.votes.len();
+                if row.is_trial() && failure.exceeds_fixed_size(given) {
+                    self.has_fixed_size = true;
+                    self.waiting.retain(|it| it.query.scenario.votes.len() <= given);
+                    return true;
+                }
                 if is_random {
                     failure.shrink();
                 }
                 self.found(row, failure);
             }
-            _ if self.failure.is_some() || row == plan::SMALL_CASE => {}
+            // Without the result of a trial, a later violation might only show a fixed size.
+            QueryResult::Limit(_) if row.is_trial() => {
+                let size = query.scenario.votes.len();
+                self.waiting.retain(|it| it.query.scenario.votes.len() < size);
+            }
+            _ if self.failure.is_some() || row == plan::SMALL_CASE || row.is_trial() => {}
             QueryResult::None if is_random => self.samples.push(search.planned),
             _ if is_random => {}
             QueryResult::Limit(_) if is_required && row.is_proof() => {
@@ -352,7 +374,9 @@ impl FullCheck {
         if self.assumptions == [Assumption::ReliableNetwork] && !scenario.is_built_in() {
             rows.extend(plan::ON_RELIABLE_NETWORK);
         }
-        rows.extend(plan::samples(scenario).iter().copied().filter_map(assuming));
+        rows.extend(
+            plan::samples(scenario, cases::largest_size(scenario)).into_iter().filter_map(assuming),
+        );
         self.with_trials(rows)
     }
 

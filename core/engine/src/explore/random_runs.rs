@@ -1,29 +1,35 @@
 //! Samples the schedules of a query that is too large to search, by seeded random walks through its
 //! model.
 //!
-//! Most walks continue an earlier one from a point where it found something new. A walk that
-//! reaches the goal is shortened, and reported only if the simulator reproduces it.
+//! The grader's walks mostly continue an earlier one from a point where it found something new. The
+//! walks of the full check are a [sample](RandomRuns::sample). A walk that reaches the goal is
+//! shortened, and reported only if the simulator reproduces it.
 
 mod archive;
+mod strikes;
 mod walker;
 
-use alloc::{boxed::Box, vec::Vec};
+use alloc::{boxed::Box, vec, vec::Vec};
 
 use coordinator_checker::Model;
-use coordinator_protocols::{num::bounded, protocol::WorkOutcome};
+use coordinator_protocols::num::bounded;
 
 use super::{
-    Query, QueryError, QueryLimit, QueryResult, ScheduleStep, Target, Witness,
-    schedules::{MAX_COPIES, Offer, Packed, Recipe, Schedules},
-    votes::{EveryVote, voted_queries},
+    Budget, Query, QueryError, QueryLimit, QueryResult, ScheduleStep, Target, Witness,
+    schedules::{MAX_COPIES, Packed, Recipe, Schedules},
+    votes::{EveryVote, sampled_votes, voted_queries},
 };
 use crate::simulate::Random;
 use archive::Archive;
+use strikes::{Choice, Strikes};
 use walker::{Ending, Walk, Walker};
 
 /// The size at which the caches of the model and the archive are discarded, unless the query allows
 /// less than twice as much.
 const MAX_BYTES: u64 = 96 << 20;
+
+/// The number of walks of a sample that share their run without faults.
+const WALKS_PER_HEALTHY_RUN: u32 = 8;
 
 /// A fixed number of random runs. A result of [`QueryResult::None`] is not a proof.
 pub struct RandomRuns {
@@ -35,6 +41,8 @@ pub struct RandomRuns {
     seed: u32,
     /// Whether the runs are a [sample](Self::sample).
     is_sample: bool,
+    /// The run without faults from which a sample's walks begin. Only the current model knows it.
+    healthy: Vec<Choice>,
     /// The number of steps taken so far.
     pub steps: u64,
 }
@@ -43,41 +51,37 @@ impl RandomRuns {
     /// Prepares the runs. Half of them have only YES votes, because most of a protocol runs only
     /// then.
     pub fn new(query: &Query, runs: u32) -> Result<Self, QueryError> {
-        Self::prepare(query, runs, false)
+        let target = validated(query)?;
+        let queries = voted_queries(query, &target, false)?;
+        Self::prepare(target, queries, runs, false)
     }
 
-    /// Prepares runs that stay cheap with many participants. At most one vote differs from YES,
-    /// because each combination needs its own model. Each run has only one partition to choose,
-    /// because one of many would nearly always occur in the first steps.
+    /// Prepares runs that stay cheap with many participants. They add their faults [one at a
+    /// time](strikes), and have only a few combinations of votes, because each needs its own model.
     pub(super) fn sample(query: &Query, runs: u32) -> Result<Self, QueryError> {
-        Self::prepare(query, runs, true)
+        let given = query.clone().with_budget(Budget { all_votes: false, ..query.budget });
+        let target = validated(&given)?;
+        let mut queries = if query.budget.all_votes { sampled_votes(&given) } else { vec![given] };
+        queries.truncate(runs as usize / 2 + 1);
+        Self::prepare(target, queries, runs, true)
     }
 
-    fn prepare(query: &Query, runs: u32, is_sample: bool) -> Result<Self, QueryError> {
-        let target = query.target()?;
-        if query.budget.unbounded || query.symmetry || query.skip > 0 {
-            let why = "random runs need a fault budget, and support neither symmetry nor skipping";
-            return Err(QueryError::Conflict(why));
-        }
-
-        // Creating the search validates the query.
-        EveryVote::new(query, target.clone(), Recipe::exact(&query.scenario))?;
-
-        let mut queries = voted_queries(query, &target, false)?;
-        if is_sample && query.budget.all_votes {
-            let differs = |vote: &&WorkOutcome| **vote != WorkOutcome::Done;
-            queries.retain(|it| it.scenario.votes.iter().filter(differs).count() <= 1);
-        }
+    fn prepare(
+        target: Target,
+        queries: Vec<Query>,
+        runs: u32,
+        is_sample: bool,
+    ) -> Result<Self, QueryError> {
         let others = bounded::<u32>(queries.len()) - 1;
         if runs <= others {
             return Err(QueryError::TooFewRuns(others + 1));
         }
 
-        let share = (runs / 2).checked_div(others).unwrap_or(0).max(1);
+        let share = (runs / if is_sample { 3 } else { 2 }).checked_div(others).unwrap_or(0).max(1);
         let counts = [runs - share * others].into_iter().chain(core::iter::repeat(share));
         let mut waiting: Vec<_> = queries.into_iter().zip(counts).collect();
         waiting.reverse();
-        Ok(Self { target, waiting, model: None, seed: 0, is_sample, steps: 0 })
+        Ok(Self { target, waiting, model: None, seed: 0, is_sample, healthy: Vec::new(), steps: 0 })
     }
 
     /// Returns the memory in use, in bytes.
@@ -90,9 +94,12 @@ impl RandomRuns {
         let until = self.steps + u64::from(steps);
         while self.steps < until {
             let Some((query, runs)) = self.waiting.pop() else { return QueryResult::None };
+            if self.model.is_none() || runs.is_multiple_of(WALKS_PER_HEALTHY_RUN) {
+                self.healthy.clear();
+            }
             let (mut model, mut archive) =
                 self.model.take().unwrap_or_else(|| (self.new_model(&query), Archive::new()));
-            let result = self.play(&mut model, &mut archive);
+            let result = self.play(&query, &mut model, &mut archive);
 
             if query.has_missing_reply() {
                 return QueryResult::Limit(QueryLimit::NoReply);
@@ -119,19 +126,30 @@ impl RandomRuns {
     }
 
     /// Plays the run with the next seed.
-    fn play(&mut self, model: &mut Packed<32>, archive: &mut Archive) -> QueryResult {
+    fn play(
+        &mut self,
+        query: &Query,
+        model: &mut Packed<32>,
+        archive: &mut Archive,
+    ) -> QueryResult {
         self.seed += 1;
         let (mut walker, mut random) = (Walker::new(model), Random::new(self.seed));
-        let start = archive.pick(&mut random);
-        walker.walk.steps = archive.steps_to(start);
-        let known = walker.walk.steps.len();
-        let offer = if self.is_sample { Offer::OneCut(self.seed) } else { Offer::All };
-        walker.wander(&mut random, offer);
+        let (ending, steps) = if self.is_sample {
+            let played = Strikes::draw(&mut walker, query, random).play(&mut self.healthy);
+            self.steps += walker.taken + 1;
+            played
+        } else {
+            let start = archive.pick(&mut random);
+            walker.walk.steps = archive.steps_to(start);
+            let known = walker.walk.steps.len();
+            walker.wander(&mut random);
+            archive.add(walker.model, start, &walker.walk.steps[known..]);
 
-        archive.add(walker.model, start, &walker.walk.steps[known..]);
-        let steps: Vec<_> = walker.walk.steps.iter().map(|(it, _)| it.step).collect();
-        let ending = walker.finish();
-        self.steps += walker.walk.steps.len() as u64 + 1;
+            let steps = walker.steps();
+            let ending = walker.finish();
+            self.steps += walker.walk.steps.len() as u64 + 1;
+            (ending, steps)
+        };
         if ending == Ending::Fine {
             return QueryResult::None;
         }
@@ -154,6 +172,19 @@ impl RandomRuns {
         Some(Witness::of(&self.target, scenario, bounded(walk.steps.len())))
             .filter(|it| it.reaches(&self.target))
     }
+}
+
+/// Returns the target of a query, if random runs support the query.
+fn validated(query: &Query) -> Result<Target, QueryError> {
+    let target = query.target()?;
+    if query.budget.unbounded || query.symmetry || query.skip > 0 {
+        let why = "random runs need a fault budget, and support neither symmetry nor skipping";
+        return Err(QueryError::Conflict(why));
+    }
+
+    // Creating the search validates the query.
+    EveryVote::new(query, target.clone(), Recipe::exact(&query.scenario))?;
+    Ok(target)
 }
 
 /// Removes steps for as long as the walk still has this ending.

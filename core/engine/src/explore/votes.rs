@@ -1,9 +1,9 @@
 //! Runs a search with the scenario's votes, or once for each combination of votes.
 
-use alloc::{boxed::Box, vec, vec::Vec};
+use alloc::{boxed::Box, collections::BTreeSet, vec, vec::Vec};
 
 use coordinator_checker::Progress;
-use coordinator_protocols::protocol::WorkOutcome;
+use coordinator_protocols::{num::bounded, protocol::WorkOutcome};
 
 use super::{
     Exploration, Goal, Grain, Query, QueryError, QueryLimit, QueryResult, Target,
@@ -15,6 +15,7 @@ use crate::{
     analysis::verdict::{BlindSpots, PropertySet},
     program::{Program, Reached},
     scenario::{Draft, Scenario},
+    simulate::Random,
 };
 
 /// The maximum number of vote combinations in a search.
@@ -35,11 +36,14 @@ fn combinations(scenario: &Scenario, alike: bool) -> Option<Vec<Scenario>> {
         }
     }
 
-    let voted = |votes: Vec<usize>| {
-        let votes: Vec<WorkOutcome> = votes.iter().map(|vote| outcomes[*vote].outcome).collect();
-        Draft { votes, ..scenario.draft() }.build().expect("its protocol knows these votes")
-    };
-    Some(combinations.into_iter().map(voted).collect())
+    Some(combinations.iter().map(|votes| voted(scenario, votes)).collect())
+}
+
+/// Returns a scenario with these votes, which are places in its protocol's list of outcomes.
+fn voted(scenario: &Scenario, votes: &[usize]) -> Scenario {
+    let outcomes = scenario.info().outcomes;
+    let votes: Vec<WorkOutcome> = votes.iter().map(|vote| outcomes[*vote].outcome).collect();
+    Draft { votes, ..scenario.draft() }.build().expect("its protocol knows these votes")
 }
 
 /// Returns a query for each combination of votes that `query` covers. If `alike` is set,
@@ -59,6 +63,29 @@ pub(super) fn voted_queries(
     let goal = if target.is_about_properties() { &Goal::Violated } else { &query.goal };
     let voted = |scenario| Query { scenario, ..query.clone() }.with_goal(goal.clone());
     Ok(scenarios.into_iter().map(voted).collect())
+}
+
+/// Returns a query for a few combinations of votes, beginning with all YES: those in which one vote
+/// differs, those in which all or all but one do, and some random ones.
+pub(super) fn sampled_votes(query: &Query) -> Vec<Query> {
+    let (outcomes, size) = (query.scenario.info().outcomes, query.scenario.votes.len());
+    let mut combinations = vec![vec![0; size]];
+    for other in 1..outcomes.len() {
+        let with = |differs: &dyn Fn(usize) -> bool| {
+            (0..size).map(|place| if differs(place) { other } else { 0 }).collect::<Vec<_>>()
+        };
+        combinations.extend((0..size).rev().map(|one| with(&|place| place == one)));
+        combinations.extend([with(&|_| true), with(&|place| place + 1 < size)]);
+    }
+    let mut random = Random::new(bounded(size));
+    let mut vote = || random.below(bounded(outcomes.len() + 1)).saturating_sub(1) as usize;
+    combinations.extend((0..4).map(|_| (0..size).map(|_| vote()).collect()));
+
+    let mut seen = BTreeSet::new();
+    combinations.retain(|votes| seen.insert(votes.clone()));
+    let voted =
+        |votes: &Vec<usize>| Query { scenario: voted(&query.scenario, votes), ..query.clone() };
+    combinations.iter().map(voted).collect()
 }
 
 /// The search of a whole query. Only one combination of votes is in memory at a time.

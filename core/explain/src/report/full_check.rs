@@ -91,6 +91,7 @@ pub(crate) fn notes(check: &FullCheck) -> Vec<NoteReport> {
     let assumption = check.suggestion().map(|it| suggestion(it, scenario));
     let advice = assumption.into_iter().chain(retriable(&check.endlessly_refused, scenario));
     let advice = advice.chain(check.larger_case.as_ref().map(larger_size));
+    let advice = advice.chain(added_size(failure, scenario));
     let advice = advice.map(|it| NoteReport::plain(NoteKind::Assumption, it));
     healthy.into_iter().chain(advice).collect()
 }
@@ -168,28 +169,44 @@ fn larger_size(case: &Scenario) -> String {
     format!("The program runs with {size}. If it needs that many, use `--participants {count}`.")
 }
 
+/// Says that the check has chosen the size of a failing run, if it has.
+fn added_size(failure: &Failure, given: &Scenario) -> Option<String> {
+    let (case, count) = (&failure.query.scenario, given.votes.len());
+    (failure.source == Source::Search && case.votes.len() > count).then(|| {
+        format!(
+            "This run has {}. If the program will never have more than {count}, use \
+             `--participants {count}`, which checks no larger size.",
+            size(case)
+        )
+    })
+}
+
 fn suggestion(assumption: Assumption, scenario: &Scenario) -> String {
-    let (needs, condition) = match assumption {
+    let (needs, condition, cost) = match assumption {
         Assumption::ReliableNetwork => (
             "a lost or late message",
-            "If the protocol may rely on a network that neither loses nor delays messages",
+            "If the protocol is designed to rely on a network that neither loses nor delays messages",
+            "for runs with such a message",
         ),
-        Assumption::NoCrashes => {
-            ("a crash, and the protocol keeps no log", "If it need not survive crashes")
-        }
+        Assumption::NoCrashes => (
+            "a crash, and the protocol keeps no log",
+            "If it need not survive crashes",
+            "for runs with a crash",
+        ),
     };
+    let cost = format!("The assumption corrects nothing: it withdraws every guarantee {cost}.");
 
     let remedy = match scenario.program.as_ref() {
         _ if !scenario.capabilities().has_source() => {
+            let phrase = assumption.phrase();
             return format!(
-                "This run needs {needs}, so assuming {} would exclude it.",
-                assumption.phrase()
+                "This run needs {needs}, so assuming {phrase} would exclude it. {cost}"
             );
         }
         Some(program) => program.how_to_assume(assumption),
         None => format!("call `assume(Assumption::{assumption:?})` on the job"),
     };
-    format!("This run needs {needs}. {condition}, {remedy}.")
+    format!("This run needs {needs}. {condition}, {remedy}. {cost}")
 }
 
 /// Suggests declaring some steps retriable.

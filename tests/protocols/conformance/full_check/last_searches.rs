@@ -7,10 +7,13 @@ use coordinator_engine::{
     scenario::{Draft, Link, Scenario},
     simulate::simulate,
 };
-use coordinator_explain::job::{Job, JobBuilder};
+use coordinator_explain::{
+    job::{Job, JobBuilder},
+    report::NoteKind,
+};
 use coordinator_protocols::protocol::Assumption;
 
-use super::{check, scenario};
+use super::{check, finish, note, scenario};
 
 /// Returns the search that fails a bug without flags, and its run, which must replay from its link.
 fn failure(name: &str) -> (Query, Witness) {
@@ -77,7 +80,7 @@ fn random_runs_reach_a_fourth_step_whatever_the_slices_and_threads() {
 #[test]
 fn only_a_program_whose_size_nobody_chose_gets_larger_cases() {
     let job = |size| Job::check(scenario("correct/tree.lab", size));
-    assert_eq!(largest(&job(3)), 5);
+    assert_eq!(largest(&job(3)), 7);
     assert_eq!(largest(&job(3).given_size()), 3);
     assert_eq!(largest(&job(3).given_votes()), 3);
     assert_eq!((largest(&job(2)), largest(&job(4))), (2, 4));
@@ -124,14 +127,61 @@ fn random_runs_keep_to_the_assumptions() {
 fn a_pass_calls_its_random_runs_a_sample() {
     let (verdict, report) = check("correct/queue.lab", 3);
     assert!(verdict.is_pass(), "{report:?}");
-    let claim = report.check.search.claims.last().unwrap();
-    assert!(claim.starts_with("Sampled with up to 5 steps: "), "{claim}");
+    let [.., sample, rest] = &report.check.search.claims[..] else { panic!("{report:?}") };
+    assert!(sample.starts_with("Sampled with up to 7 steps: "), "{sample}");
+    assert_eq!(rest, "Not checked with more than 7 steps.");
 }
 
 #[test]
-fn a_size_at_which_a_program_fails_without_faults_is_skipped() {
+fn a_pass_says_that_a_program_of_a_fixed_size_has_skipped_the_larger_ones() {
     let (verdict, report) = check("correct/pivot-saga.lab", 3);
     assert!(verdict.is_pass(), "{report:?}");
-    let claim = report.check.search.claims.last().unwrap();
-    assert!(claim.starts_with("Sampled with 3 steps: "), "{claim}");
+    let [.., sample, rest] = &report.check.search.claims[..] else { panic!("{report:?}") };
+    assert!(sample.starts_with("Sampled with 3 steps: "), "{sample}");
+    assert!(rest.starts_with("Not checked with more than 3 steps. The program is "), "{rest}");
+}
+
+/// Returns the check of a correct program with one edit.
+fn edited(source: &str, old: &str, new: &str) -> JobBuilder {
+    assert!(source.contains(old), "{old}");
+    let program = Program::parse(&source.replace(old, new)).unwrap();
+    Job::check(Draft::of_program(&program, 3).build().unwrap())
+}
+
+#[test]
+fn a_larger_size_is_skipped_only_if_the_source_names_the_default() {
+    let source = include_str!("../../full_check/correct/queue.lab");
+    let job = |end| edited(source, "step == count(services)", end);
+    assert!(finish(&job("step == 3")).0.is_pass());
+
+    for (end, size) in [("step * 2 == 6", 4), ("step == count(services) or step == 4", 5)] {
+        let (verdict, report) = finish(&job(end));
+        assert!(!verdict.is_pass(), "{end}");
+        let note = note(&report, NoteKind::Assumption).unwrap();
+        assert!(note.starts_with(&format!("This run has {size} steps. If ")), "{note}");
+    }
+}
+
+#[test]
+fn a_number_in_the_source_raises_the_size_of_the_largest_random_runs() {
+    let source = include_str!("../../full_check/bugs/tcc-first-page.lab");
+    let sizes = ["< 2", "< 8", "< 10", "< 1000"].map(|page| largest(&edited(source, "< 5", page)));
+    assert_eq!(sizes, [7, 10, 12, 7]);
+}
+
+#[test]
+fn a_series_of_faults_outlasts_twelve_retries() {
+    let source = include_str!("../../full_check/bugs/queue.lab");
+    let mut job = edited(source, "retries < 3", "retries < 12").start().unwrap();
+    job.finish();
+    assert!(kinds(&job.witness().unwrap().scenario).contains(&FaultKind::Fail));
+}
+
+#[test]
+fn a_reliable_network_is_not_suggested_for_a_saga_or_after_other_network_faults_were_survived() {
+    for name in ["no-tombstone", "needless-partition"] {
+        let (verdict, report) = check(&format!("bugs/{name}.lab"), 2);
+        assert!(!verdict.is_pass(), "{name}");
+        assert_eq!(note(&report, NoteKind::Assumption), None, "{name}");
+    }
 }

@@ -4,7 +4,7 @@ use alloc::{vec, vec::Vec};
 
 use coordinator_protocols::protocol::{BROADCAST_SHIFT, Decision, WorkOutcome};
 
-use super::plan::{Row, Size};
+use super::plan::{LARGEST, MAX_SUGGESTED, Row, Size};
 use crate::{
     analysis::verdict::Monitor,
     event::Event,
@@ -60,6 +60,15 @@ pub(super) fn with_named_steps(scenario: &Scenario) -> Scenario {
     let mut draft = scenario.draft();
     draft.votes.resize(draft.votes.len().max(named), WorkOutcome::Done);
     draft.build().unwrap_or_else(|_| scenario.clone())
+}
+
+/// Returns the size of the largest random runs. A number in the source may be the size of a page or
+/// a table, or the last index in one, so they exceed it by two.
+pub(super) fn largest_size(scenario: &Scenario) -> usize {
+    let lab = scenario.program.as_ref().and_then(Program::lab);
+    let numbers = lab.map_or_default(|it| it.numbers());
+    let sizes = numbers.into_iter().map(|number| (number as usize).saturating_add(2));
+    sizes.filter(|size| *size <= MAX_SUGGESTED).fold(LARGEST, usize::max)
 }
 
 /// Returns a case with the script of its row, if the row has one.

@@ -140,6 +140,33 @@ impl Failure {
         larger.find(|case| violation(case).is_none())
     }
 
+    /// Returns whether this run, which has no faults, fails only because its program is written for
+    /// `size` participants, and the run has one more.
+    pub(super) fn exceeds_fixed_size(&self, size: usize) -> bool {
+        let scenario = &self.query.scenario;
+        let Some(program) = scenario.program.as_ref() else { return false };
+        if scenario.votes.len() != size + 1 {
+            return false;
+        }
+
+        // The source names its last step, and says nothing of a refusal of the added one.
+        let lacks_declaration = program.named_steps() == size
+            && self.run.scenario.votes.last() != Some(&WorkOutcome::Done);
+        // The added participant gets no work, even if all goes well.
+        let is_ignored = || {
+            let added = scenario.setup().workers().into_iter().last();
+            let mut draft = scenario.undisturbed_draft();
+            draft.votes.fill(WorkOutcome::Done);
+            draft.build().is_ok_and(|healthy| {
+                let works = |event: &Event| matches!(event, Event::WorkBegan { process, .. } if Some(*process) == added);
+                !simulate(&healthy).events.iter().any(works)
+            })
+        };
+        // The source of a kit program cannot be read.
+        let names_size = program.lab().is_none_or(|lab| lab.counts_to(bounded(size)));
+        lacks_declaration || (names_size && is_ignored())
+    }
+
     /// Returns the steps that this run retries forever, if it violates nothing once their refusals
     /// end. Declaring them `retriable` rules out the run.
     pub(super) fn endlessly_refused_steps(&self) -> BTreeSet<u8> {

@@ -88,13 +88,13 @@ const RESTART: Row =
 const REPEATS: Row = costly(Budget { losses: 1, duplicates: 1, ..NONE });
 const EVERYBODY_RESTARTS: Row = costly(Budget { total_failure: true, ..TWO_CRASHES });
 const GIVEN_RESTART: Row = row(Size::Given, CRASH).best_effort(600_000);
-/// Without restarts, a search gets further into the elections that two crashes cause.
+/// Without restarts, a search gets further into the elections that three crashes cause.
 /// Only a reliable network needs it, because a proof otherwise covers elections.
 pub(super) const GIVEN_ELECTIONS: Row =
-    row(Size::Given, Budget { crashes: 2, ..NONE }).best_effort(60_000);
+    row(Size::Given, Budget { crashes: 3, ..NONE }).best_effort(60_000);
 
 /// The plan of every protocol that has none of its own below.
-const USUAL: [Row; 14] = [
+const USUAL: [Row; 15] = [
     VOTES,
     WORK,
     PROOF,
@@ -108,10 +108,12 @@ const USUAL: [Row; 14] = [
     GIVEN_RESTART,
     GIVEN_ELECTIONS,
     row(Size::Small, Budget { work_failures: 8, ..NONE }).best_effort(BRIEF),
-    row(Size::AtLeast(4), Budget { losses: 1, ..NONE }).best_effort(BRIEF),
+    row(Size::AtLeast(4), Budget { losses: 1, ..NONE }).best_effort(30_000),
+    row(Size::AtLeast(4), Budget { duplicates: 1, ..NONE }).best_effort(20_000),
 ];
 
-/// The faults of a random run. One process never crashes, so every run must finish.
+/// The faults that a random run of a built-in protocol draws from. More would use up the elections
+/// of its model. One process never crashes, so every run must finish.
 const EVERY_FAULT: Budget = Budget {
     crashes: 3,
     recoveries: 3,
@@ -124,21 +126,23 @@ const EVERY_FAULT: Budget = Budget {
     ..NONE
 };
 
-const EVERY_CRASH: Budget =
-    Budget { crashes: 4, recoveries: 4, total_failure: true, ..EVERY_FAULT };
+/// The faults that a random run of a user's protocol draws from. A series can outlast 30 retries.
+const LONG_SERIES: Budget = Budget {
+    crashes: 8,
+    recoveries: 8,
+    losses: 32,
+    duplicates: 4,
+    cuts: 2,
+    heals: 2,
+    rivals: 2,
+    work_failures: 32,
+    ..NONE
+};
 
-/// The random runs that end a plan. Early timeouts abort many runs, so some rows have none.
-const SAMPLES: [Row; 6] = [
-    row(Size::Given, EVERY_FAULT).random(600),
-    row(Size::Given, EVERY_FAULT).with_early_timeouts().random(300),
-    row(Size::Given, EVERY_CRASH).with_early_timeouts().random(150),
-    row(Size::AtLeast(4), EVERY_FAULT).random(600),
-    row(Size::AtLeast(4), EVERY_FAULT).with_early_timeouts().random(1_200),
-    row(Size::AtLeast(5), EVERY_FAULT).random(250),
-];
-
-/// A store's own transactions take the place of a rival.
-const STORE_SAMPLES: [Row; 1] = [row(Size::Given, Budget { rivals: 0, ..EVERY_FAULT }).random(200)];
+/// The largest size of the random runs, unless a number in the source suggests more.
+pub(super) const LARGEST: usize = 7;
+/// The largest size that a number in the source can suggest.
+pub(super) const MAX_SUGGESTED: usize = 12;
 
 /// Elections multiply the states of the rows that are left out. The proof covers their safety.
 const QUORUM_COMMIT: [Row; 6] = [VOTES, WORK, PROOF, RESTART, REPEATS, GIVEN_RESTART];
@@ -178,7 +182,7 @@ pub(super) const ON_RELIABLE_NETWORK: [Row; 7] = [
     Row { tries_every_order: true, ..EVERYBODY_RESTARTS }.best_effort(600_000),
 ];
 
-/// Returns the runs that show whether a program means anything with this many participants.
+/// Returns the runs without faults that precede the other rows of a larger size.
 pub(super) const fn trial(participants: usize) -> Row {
     row(Size::AtLeast(participants), NONE).random(40)
 }
@@ -206,13 +210,35 @@ pub(super) fn rows(scenario: &Scenario) -> Vec<Row> {
     }
 }
 
-/// Returns the random runs for a scenario's protocol, in order.
-pub(super) fn samples(scenario: &Scenario) -> &'static [Row] {
-    match scenario.info().family {
-        ProtocolFamily::Transactions if scenario.is_built_in() => &[],
-        ProtocolFamily::Transactions => &STORE_SAMPLES,
-        _ => &SAMPLES,
+/// Returns the random runs for a scenario's protocol, in order. Early timeouts abort many runs, so
+/// half of the rows have none.
+pub(super) fn samples(scenario: &Scenario, largest: usize) -> Vec<Row> {
+    let faults = match scenario.info().family {
+        ProtocolFamily::Transactions if scenario.is_built_in() => return Vec::new(),
+        // A store's own transactions take the place of a rival.
+        ProtocolFamily::Transactions => {
+            return [row(Size::Given, Budget { rivals: 0, ..EVERY_FAULT }).random(100)].into();
+        }
+        _ if scenario.capabilities().has_source() => LONG_SERIES,
+        _ => EVERY_FAULT,
+    };
+
+    let total = Budget { crashes: faults.crashes.max(4), total_failure: true, ..faults };
+    let total = Budget { recoveries: total.crashes, ..total };
+    let (mut rows, given) = (Vec::new(), scenario.votes.len());
+    for (size, runs) in [
+        (Size::Given, 250),
+        (Size::AtLeast(given + 1), 200),
+        (Size::AtLeast(given + 2), 300),
+        (Size::AtLeast(largest), 60),
+    ] {
+        let usual = row(size, faults).random(runs);
+        rows.extend([usual, usual.with_early_timeouts()]);
+        if size == Size::Given {
+            rows.push(row(size, total).with_early_timeouts().random(runs / 2));
+        }
     }
+    rows
 }
 
 const fn row(size: Size, faults: Budget) -> Row {
@@ -310,7 +336,9 @@ impl Row {
         match assumption {
             Assumption::ReliableNetwork if is_random => {
                 let faults = Budget { losses: 0, duplicates: 0, cuts: 0, heals: 0, ..self.faults };
-                Some(Self { faults, timing: Timing::Synchronous, ..self })
+                // Another order of broadcasts takes the place of early timeouts.
+                let broadcast_shift = u8::from(self.timing == Timing::Asynchronous);
+                Some(Self { faults, timing: Timing::Synchronous, broadcast_shift, ..self })
             }
             Assumption::NoCrashes if is_random => {
                 let faults =

@@ -22,7 +22,7 @@ const MAX_RANDOM_STEPS: u32 = 160;
 const MAX_CALM_STEPS: usize = 400;
 /// The number of steps without a new state after which the protocol is suspected of retrying
 /// forever.
-const MAX_REPEATS: usize = 24;
+pub(super) const MAX_REPEATS: usize = 24;
 /// The weight of an ordinary step.
 const USUAL: u32 = 128;
 
@@ -40,6 +40,8 @@ pub(super) struct Walker<'a> {
     pub(super) model: &'a mut Packed<32>,
     pub(super) walk: Walk,
     is_at_goal: bool,
+    /// The number of steps taken, including those that were taken back.
+    pub(super) taken: u64,
 }
 
 impl<'a> Walker<'a> {
@@ -47,14 +49,19 @@ impl<'a> Walker<'a> {
         let mut initial = [0; _];
         model.initial(|state| initial = state);
         let is_at_goal = model.invariants().iter().any(|it| !(it.holds)(model, initial));
-        Self { model, walk: Path { initial, steps: Vec::new() }, is_at_goal }
+        Self { model, walk: Path { initial, steps: Vec::new() }, is_at_goal, taken: 0 }
     }
 
     fn state(&self) -> State {
         self.walk.steps.last().map_or(self.walk.initial, |it| it.1)
     }
 
-    fn choices(&mut self, offer: Offer) -> Vec<(Move, State)> {
+    /// Returns the steps so far.
+    pub(super) fn steps(&self) -> Vec<ScheduleStep> {
+        self.walk.steps.iter().map(|(it, _)| it.step).collect()
+    }
+
+    pub(super) fn choices(&mut self, offer: Offer) -> Vec<(Move, State)> {
         self.model.0.offer = offer;
         let mut choices = Vec::new();
         if !self.is_at_goal {
@@ -63,10 +70,11 @@ impl<'a> Walker<'a> {
         choices
     }
 
-    fn take(&mut self, choice: (Move, State)) {
+    pub(super) fn take(&mut self, choice: (Move, State)) {
         let model = &*self.model;
         self.is_at_goal = model.invariants().iter().any(|it| !(it.holds)(model, choice.1));
         self.walk.steps.push(choice);
+        self.taken += 1;
     }
 
     /// Takes a step if it is possible.
@@ -78,10 +86,10 @@ impl<'a> Walker<'a> {
     }
 
     /// Takes random steps.
-    pub(super) fn wander(&mut self, random: &mut Random, offer: Offer) {
+    pub(super) fn wander(&mut self, random: &mut Random) {
         let weights = Weights::draw(random);
         for _ in 0..MAX_RANDOM_STEPS >> random.below(5) {
-            let choices = self.choices(offer);
+            let choices = self.choices(Offer::All);
             let total: u32 = choices.iter().map(|it| weights.of(it.0.step)).sum();
             // The extra weight lets a run that has ended stop before it has used every fault.
             let has_ended = choices.iter().all(|it| it.0.step.fault().is_some());

@@ -99,6 +99,17 @@ impl<const W: usize> Packed<W> {
         }
     }
 
+    /// Returns whether two steps are the same, or lose messages on the same link.
+    pub(in crate::explore) fn is_alike(&self, one: ScheduleStep, other: ScheduleStep) -> bool {
+        let ends = |envelope| self.0.transitions.ends(envelope);
+        match (one, other) {
+            (ScheduleStep::Fault(Fault::Drop(one)), ScheduleStep::Fault(Fault::Drop(other))) => {
+                ends(one) == ends(other)
+            }
+            _ => without_flush(one) == without_flush(other),
+        }
+    }
+
     /// See [`Schedules::obligations`].
     pub(in crate::explore) fn obligations(&self, state: &[u32; W]) -> Obligations {
         self.0.obligations(&unpacked(state))

@@ -22,14 +22,23 @@ use crate::{
 /// rules for each of the three row widths.
 pub(super) type Found<'a> = &'a mut dyn FnMut(ScheduleStep, Row);
 
-/// The network faults among the successors of a state. A walk saves time by leaving out those that
-/// it will not take.
+/// The faults among the successors of a state. A walk saves time by leaving out those that it will
+/// not take.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(in crate::explore) enum Offer {
     All,
-    /// All losses and duplicates, but only the cut that this number selects.
-    OneCut(u32),
+    /// No fault or repair of the network.
     None,
+    /// No crash, rival or network fault of another kind, and only the cut that the number selects.
+    Only(FaultKind, u32),
+}
+
+impl Offer {
+    pub(in crate::explore) const REPAIRS: Self = Self::Only(FaultKind::Heal, 0);
+
+    fn omits(self, kind: FaultKind) -> bool {
+        matches!(self, Self::Only(only, _) if only != kind)
+    }
 }
 
 impl Schedules {
@@ -87,7 +96,7 @@ impl Schedules {
             self.fire(&state, id, &flights, found);
         }
 
-        if self.rest(&state).left.rivals > 0 {
+        if self.rest(&state).left.rivals > 0 && !self.offer.omits(FaultKind::Rival) {
             self.compete(state, found);
         }
         self.start_read_back(state, found);
@@ -251,7 +260,10 @@ impl Schedules {
 
     pub(super) fn crash(&mut self, state: &Row, id: ProcessId, found: Found<'_>) {
         let machine = self.machine(id);
-        if self.rest(state).left.crashes == 0 || self.last_reader == Some(id) {
+        if self.rest(state).left.crashes == 0
+            || self.last_reader == Some(id)
+            || self.offer.omits(FaultKind::Crash)
+        {
             return;
         }
 
@@ -372,7 +384,7 @@ impl Schedules {
                 continue;
             }
 
-            if left.losses > 0 {
+            if left.losses > 0 && !self.offer.omits(FaultKind::Drop) {
                 self.removals(&state, flights, *envelope, |schedules, state, taken| {
                     let network = schedules.without(state, taken);
                     let turn = EnvironmentStep::Lose(from, to, Loss::Dropped);
@@ -381,7 +393,7 @@ impl Schedules {
                 });
             }
 
-            if left.duplicates > 0 {
+            if left.duplicates > 0 && !self.offer.omits(FaultKind::Duplicate) {
                 let mut network = flights.to_vec();
                 network.insert(place, *envelope);
                 let turn = EnvironmentStep::Fault(FaultKind::Duplicate);
@@ -391,10 +403,11 @@ impl Schedules {
         }
 
         let is_cut = !self.rest(&state).cuts.is_empty();
-        if left.cuts > 0 && (!is_cut || left.partial_cuts) {
+        if left.cuts > 0 && (!is_cut || left.partial_cuts) && !self.offer.omits(FaultKind::Cut) {
             let count = self.cuts.len();
             for place in 0..count {
-                if matches!(self.offer, Offer::OneCut(number) if number as usize % count != place) {
+                if matches!(self.offer, Offer::Only(_, number) if number as usize % count != place)
+                {
                     continue;
                 }
                 let cut @ Cut { from, to, both_ways } = self.cuts[place];

@@ -77,6 +77,7 @@ pub(super) fn claims(check: &FullCheck) -> Vec<String> {
     }
 
     claims.extend(sampled(check));
+    claims.extend(not_covered(check));
 
     let weak = Promise::of(&given.setup()).filter(|_| check.query.promise().is_none());
     claims.extend(weak.filter(|_| !searches.is_empty()).map(|weak| {
@@ -97,6 +98,23 @@ fn sampled(check: &FullCheck) -> Option<String> {
         size(largest),
         grouped(runs.into())
     ))
+}
+
+/// Names the sizes that a pass of a user's protocol says nothing about.
+fn not_covered(check: &FullCheck) -> Option<String> {
+    let given = &check.query.scenario;
+    if !given.capabilities().has_source() || !check.is_finished() || check.unfinished().is_some() {
+        return None;
+    }
+
+    let cases = passed(check).chain(check.samples.iter().map(|it| &it.query));
+    let largest = cases.map(|it| &it.scenario).max_by_key(|case| case.votes.len())?;
+    let why = if check.has_fixed_size {
+        ". The program is written for that number, and fails with one more"
+    } else {
+        ""
+    };
+    Some(format!("Not checked with more than {}{why}.", size(largest)))
 }
 
 fn level(promise: Promise) -> String {
@@ -140,7 +158,8 @@ fn kinds(queries: &[&Query]) -> String {
     let crashes = match (budget.crashes, has_restarts(budget.crashes)) {
         (1, false) => "a crash",
         (1, true) => "a crash and restart",
-        (_, false) => "two crashes",
+        (2, false) => "two crashes",
+        (_, false) => "three crashes",
         (_, true) => "two crashes and restarts",
     };
 
