@@ -74,10 +74,6 @@ pub(super) fn run(
         }
     };
 
-    let is_next = |job: &Job, place: usize| {
-        place < searches.len() && job.planned_searches().first() == searches.get(place)
-    };
-
     let mut taken = 0;
     thread::scope(|scope| {
         for _ in 0..threads {
@@ -89,7 +85,7 @@ pub(super) fn run(
         drop(sender);
 
         let mut early = BTreeMap::new();
-        while is_next(job, taken) {
+        while is_next(job, searches.get(taken)) {
             if let Some(finished) = early.remove(&taken) {
                 job.adopt(finished);
                 taken += 1;
@@ -105,10 +101,14 @@ pub(super) fn run(
         is_wanted.store(false, Relaxed);
     });
 
-    while is_next(job, taken) && !job.advance(SLICE) {
+    while is_next(job, searches.get(taken)) && !job.advance(SLICE) {
         show(job, 0);
     }
     peak.into_inner()
+}
+
+fn is_next(job: &Job, search: Option<&PlannedSearch>) -> bool {
+    search.is_some() && job.planned_searches().first() == search
 }
 
 #[cfg(test)]
