@@ -89,6 +89,7 @@ fn each_search_finds_a_bug_that_the_others_miss() {
         let job = Job::check(scenario(&format!("bugs/{name}.lab"), 3)).max_states(500_000);
         let mut searches = job.given_size().start().unwrap().planned_searches();
         searches.retain(|it| it.random_runs().is_none() && it.query.budget.work_failures < 8);
+        searches.retain(|it| !it.is_probe());
         let fails = |place: &usize| searches[*place].run(|_| true).unwrap().has_failed();
         assert_eq!((0..searches.len()).filter(fails).collect::<Vec<_>>(), [place], "{name}");
     }

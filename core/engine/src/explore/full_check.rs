@@ -244,7 +244,7 @@ impl FullCheck {
             }
             _ if self.failure.is_some() || row == plan::SMALL_CASE || row.is_trial() => {}
             QueryResult::None if is_random => self.samples.push(search.planned),
-            _ if is_random => {}
+            _ if is_random || search.planned.is_probe() => {}
             QueryResult::Limit(_) if is_required && row.is_proof() => {
                 let bounded = self.searches([row.without_proof()]).into_iter();
                 let same_case = bounded.filter(|it| it.query.scenario == query.scenario);
@@ -267,6 +267,10 @@ impl FullCheck {
 
     /// Decides what a violation means, and which searches are still needed.
     fn found(&mut self, row: Row, failure: Failure) {
+        if row == plan::LONE_CASE {
+            return self.waiting.retain(|it| it.row.size != Size::One);
+        }
+
         let is_smaller = failure.query.scenario.votes.len() < self.query.scenario.votes.len();
         let may_lack_a_process = row == plan::SMALL_CASE || failure.run.property == Some(RUNS.id);
         if is_smaller && may_lack_a_process && row.size == Size::One {
@@ -374,9 +378,9 @@ impl FullCheck {
         if self.assumptions == [Assumption::ReliableNetwork] && !scenario.is_built_in() {
             rows.extend(plan::ON_RELIABLE_NETWORK);
         }
-        rows.extend(
-            plan::samples(scenario, cases::largest_size(scenario)).into_iter().filter_map(assuming),
-        );
+        let probes = plan::probes(scenario, self.has_larger_cases);
+        let samples = plan::samples(scenario, cases::largest_size(scenario));
+        rows.extend(probes.into_iter().chain(samples).filter_map(assuming));
         self.with_trials(rows)
     }
 
@@ -425,7 +429,7 @@ impl FullCheck {
         let (budget, limits) = (self.query.budget, self.query.limits());
         let is_large = row.size == Size::Small && case.votes.len() > FEWEST;
         let best_effort = match row.effort {
-            Effort::Best(states) => Some(states),
+            Effort::Best(states) | Effort::Probe(states) => Some(states),
             Effort::Random(_) => Some(u32::MAX),
             Effort::RequiredIfSmall if is_large => Some(plan::WITHOUT_SMALL_CASE),
             Effort::Required | Effort::RequiredIfSmall => None,
@@ -441,7 +445,7 @@ impl FullCheck {
         let case = cases::with_script(case, row.script).with_read_back();
         let case = cases::with_broadcast_shift(case, row);
         let all_votes = budget.all_votes && (row == plan::VOTES || !cases::ignores_votes(&case));
-        let refused = row.has_refusal.then(|| with_refusals(&case, 1)).flatten();
+        let refused = (row.refusals > 0).then(|| with_refusals(&case, row.refusals)).flatten();
         let is_reliable = self
             .assumptions
             .iter()

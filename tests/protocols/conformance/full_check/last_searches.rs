@@ -50,6 +50,34 @@ fn a_search_loses_a_message_among_four_participants() {
 }
 
 #[test]
+fn probes_find_pairs_of_faults_long_series_and_a_lone_participant() {
+    for name in [
+        "duplicate-disarms",
+        "second-recovery-locks",
+        "alert-record",
+        "refusal-limit",
+        "lone-participant",
+        "retry-budget",
+        "restart-limit",
+    ] {
+        let fails = |folder| {
+            let searches = plan(&Job::check(scenario(&format!("{folder}/{name}.lab"), 3)));
+            let mut probes = searches.iter().filter(|it| it.is_probe());
+            probes.any(|probe| probe.run(|_| true).unwrap().has_failed())
+        };
+        assert_eq!((fails("bugs"), fails("correct")), (true, false), "{name}");
+    }
+}
+
+#[test]
+fn every_size_up_to_the_largest_runs_without_faults() {
+    let mut searches = plan(&Job::check(scenario("bugs/page-full.lab", 3)));
+    searches.retain(|it| it.random_runs().is_some() && !it.query.budget.has_faults());
+    let fails = |search: &&PlannedSearch| search.run(|_| true).unwrap().has_failed();
+    assert_eq!(searches.iter().find(fails).unwrap().query.scenario.votes.len(), 8);
+}
+
+#[test]
 fn two_crashes_can_split_two_broadcasts_in_different_orders() {
     let (query, run) = failure("recall");
     assert_eq!((run.property, query.budget.losses), (Some("AC1"), 0));

@@ -3,6 +3,7 @@
 //! All faults at once would make too many states, so each row combines a few, mostly in a small
 //! case. The order is that of the simplest cause: the first row that finds a violation reports it.
 
+mod probes;
 mod stores;
 
 use alloc::vec::Vec;
@@ -13,6 +14,7 @@ use crate::{
     explore::{Budget, Goal, Timing},
     scenario::Scenario,
 };
+pub(super) use probes::{LONE_CASE, probes};
 pub use stores::SHARD_SCRIPTS;
 
 /// One search of the plan.
@@ -21,8 +23,8 @@ pub(super) struct Row {
     pub(super) size: Size,
     pub(super) faults: Budget,
     pub(super) timing: Timing,
-    /// Whether work that a program was refused succeeds when it is performed again.
-    pub(super) has_refusal: bool,
+    /// The number of refusals after which a program's work succeeds, or 0 if it never does.
+    pub(super) refusals: u8,
     /// The script that replaces the default one of a user's store.
     pub(super) script: Option<&'static str>,
     /// The number of receivers that each broadcast of a program serves last.
@@ -56,6 +58,8 @@ pub(super) enum Effort {
     RequiredIfSmall,
     /// The search ends after this many states, and a pass does not claim it.
     Best(u32),
+    /// The search ends after this many states, and can only find a violation. A pass does not list it.
+    Probe(u32),
     /// The row is this many random runs, which can only find a violation.
     Random(u32),
 }
@@ -232,6 +236,10 @@ pub(super) fn samples(scenario: &Scenario, largest: usize) -> Vec<Row> {
         (Size::AtLeast(given + 2), 300),
         (Size::AtLeast(largest), 60),
     ] {
+        // A page may end at any size, so none is left out.
+        if size == Size::AtLeast(largest) {
+            rows.extend((given + 3..largest).map(trial));
+        }
         let usual = row(size, faults).random(runs);
         rows.extend([usual, usual.with_early_timeouts()]);
         if size == Size::Given {
@@ -246,7 +254,7 @@ const fn row(size: Size, faults: Budget) -> Row {
         size,
         faults,
         timing: Timing::Synchronous,
-        has_refusal: false,
+        refusals: 0,
         script: None,
         broadcast_shift: 0,
         tries_every_order: false,
@@ -260,7 +268,7 @@ const fn costly(faults: Budget) -> Row {
 
 impl Row {
     const fn with_refusal(self) -> Self {
-        Self { has_refusal: true, ..self }
+        Self { refusals: 1, ..self }
     }
 
     const fn with_script(self, script: &'static str) -> Self {
@@ -293,7 +301,8 @@ impl Row {
 
     /// Returns whether the row takes a program where no required search does.
     pub(super) const fn is_speculative(&self) -> bool {
-        matches!(self.effort, Effort::Random(_)) || matches!(self.size, Size::AtLeast(_))
+        matches!(self.effort, Effort::Probe(_) | Effort::Random(_))
+            || matches!(self.size, Size::AtLeast(_))
     }
 
     /// Returns the row that replaces a proof which cannot be made.

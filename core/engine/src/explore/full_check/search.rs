@@ -76,6 +76,11 @@ impl PlannedSearch {
         if let Effort::Random(runs) = self.row.effort { Some(runs) } else { None }
     }
 
+    /// Returns whether this is a short search that can only find a violation.
+    pub const fn is_probe(&self) -> bool {
+        matches!(self.row.effort, Effort::Probe(_))
+    }
+
     /// Returns `None` if the case has too many processes or votes for these faults.
     fn engine(&self) -> Option<Engine> {
         let query = &self.query;
