@@ -41,6 +41,8 @@ pub struct Cutoffs {
     pub late_calls: bool,
     /// The most overlapping runs that were searched to the end, if a search with more was not.
     pub runs: Option<usize>,
+    /// The states that were searched with several weakenings at once, if that search did not end.
+    pub combined_states: Option<usize>,
 }
 
 /// The status of a rule over all runs.

@@ -69,6 +69,9 @@ impl Design {
                 format!("lets at most {} identical calls be late at once", self.late_copies)
             }),
             cutoffs.runs.map(|runs| format!("covers at most {runs} overlapping runs")),
+            cutoffs
+                .combined_states
+                .map(|states| format!("stops a search of combined weakenings at state {states}")),
         ];
         let bounds = list_distinct(bounds.into_iter().flatten());
         let bounds = if bounds.is_empty() { bounds } else { format!(" It {bounds}.") };

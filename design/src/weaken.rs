@@ -4,10 +4,11 @@
 //! A weakened design is ordinary source with the same rules on the same lines. `syntax` finds the
 //! tokens of each statement, and `text` edits them. `jobs` lets jobs overlap or get lost. `mixed`
 //! separates `saved` from `memory` values, with the help of `guard` and `transaction`. `query`
-//! separates a guard from its job's first step.
+//! separates a guard from its job's first step. `joint` applies several weakenings at once.
 
 mod guard;
 mod jobs;
+mod joint;
 mod mixed;
 mod query;
 mod syntax;
@@ -22,7 +23,7 @@ use self::{
     syntax::{Syntax, Written},
     text::Text,
 };
-use crate::{Cutoffs, Design, Trigger, words::list_distinct};
+use crate::{Cutoffs, Design, Trigger};
 
 /// A design that has been rewritten to promise less.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -127,32 +128,6 @@ impl Design {
             more: (3..=most).map(|runs| self.with_copies(runs)).collect(),
         });
         syntax.handlers.iter().filter_map(of_job).chain(copies).collect()
-    }
-
-    /// Returns the weakening in which two runs of each repeating job overlap, if there are several
-    /// such jobs.
-    pub fn joint_overlap(&self) -> Option<Weakening> {
-        let (mut names, mut steps) = (Vec::new(), Vec::<Weakening>::new());
-        for index in 0..self.handlers.len() {
-            let design =
-                Self::parse(steps.last().map_or(&self.source, |step| &step.source)).ok()?;
-            let text = Text::new(&design.source);
-            let syntax = Syntax::new(&design, &text);
-            let job = syntax.handlers.iter().find(|job| job.index == index);
-            if let Some(job) = job.filter(|job| !jobs::has_workers(job))
-                && let Some(step) = jobs::overlap(job, &text, 2)
-            {
-                names.push(format!("“{}”", job.handler.name));
-                steps.push(step);
-            }
-        }
-
-        let last = steps.pop().filter(|_| !steps.is_empty())?;
-        Some(Weakening {
-            condition: format!("two runs each of {} overlap", list_distinct(names.into_iter())),
-            legend: Some("An added parameter tells the two runs of each job apart.".into()),
-            ..last
-        })
     }
 
     fn with_copies(&self, copies: usize) -> Weakening {

@@ -47,6 +47,7 @@ pub(super) fn add(
         count: 0,
         margins: search.margins.clone(),
         covered_runs: None,
+        combined_states: None,
         notes: search.notes.clone(),
         on_progress,
     };
@@ -70,9 +71,10 @@ pub(super) fn add(
             DesignResult::Undecided
         };
         report.reminders.clear();
-    } else if let Some(runs) = searches.covered_runs {
-        report.scope = design.scope(Cutoffs { runs: Some(runs), ..search.cutoffs });
-        if searches.has_dead_branch() {
+    } else {
+        let Searches { covered_runs: runs, combined_states, .. } = searches;
+        report.scope = design.scope(Cutoffs { runs, combined_states, ..search.cutoffs });
+        if let Some(runs) = runs.filter(|_| searches.has_dead_branch()) {
             report.sentence = format!(
                 "{} That covers at most {runs} overlapping runs, and a branch that never ran may need more.",
                 report.sentence
@@ -120,6 +122,8 @@ struct Searches<'a> {
     margins: Margins,
     /// The most overlapping runs for which every search has finished, if one with more has not.
     covered_runs: Option<usize>,
+    /// The states of the search of combined weakenings, if it has not finished.
+    combined_states: Option<usize>,
     /// The notes of the design as written, without those on branches that a search has run since.
     notes: Vec<Note>,
     on_progress: &'a mut dyn FnMut(DesignProgress<'_>),
@@ -151,7 +155,30 @@ impl Searches<'_> {
         if caveats.is_empty() {
             caveats.extend(self.joint_overlap(&of_two));
         }
+        if caveats.is_empty() {
+            caveats.extend(self.combination());
+        }
         caveats
+    }
+
+    /// Searches with overlaps, separate queries and late calls at once.
+    fn combination(&mut self) -> Option<Caveat> {
+        let weakening = self.design.combination()?;
+        let (design, search) = match self.search_more(&weakening, false, &self.margins.clone()) {
+            Ok(found) => found,
+            Err(reason) => return Some(undecided(&weakening, &reason, None)),
+        };
+        let caveat = judge(&weakening, &design, &search)?;
+        if has_broken(&search) {
+            return Some(self.broken_part(&weakening).unwrap_or(caveat));
+        }
+        self.combined_states = Some(search.total_states);
+        None
+    }
+
+    /// Returns the caveat of the first part of a weakening that breaks a rule alone.
+    fn broken_part(&mut self, weakening: &Weakening) -> Option<Caveat> {
+        weakening.parts.iter().filter_map(|part| self.caveat(part)).find(|part| !part.undecided)
     }
 
     /// Searches with all jobs overlapping at once.
@@ -184,8 +211,7 @@ impl Searches<'_> {
             };
             let caveat = judge(weakening, &design, &search);
             if has_broken(&search) {
-                let mut parts = weakening.parts.iter().filter_map(|part| self.caveat(part));
-                return parts.find(|part| !part.undecided).or(caveat);
+                return self.broken_part(weakening).or(caveat);
             }
 
             let before = core::mem::replace(&mut closer, search.margins.closer_than(&known));

@@ -12,6 +12,10 @@ const EXPORT: &str = include_str!("safeguards/export-limit.design");
 const EXPORT_BUG: &str = include_str!("safeguards/export-limit-bug.design");
 const SLOTS: &str = include_str!("safeguards/export-slots.design");
 const SLOTS_BUG: &str = include_str!("safeguards/export-slots-bug.design");
+const PUBLISH: &str = include_str!("safeguards/export-publish.design");
+const PUBLISH_BUG: &str = include_str!("safeguards/export-publish-bug.design");
+const TOMBSTONE: &str = include_str!("safeguards/tombstone-used-once.design");
+const TOMBSTONE_BUG: &str = include_str!("safeguards/tombstone-used-once-bug.design");
 const REMINDER: &str = include_str!("safeguards/reminder.design");
 const REMINDER_BUG: &str = include_str!("safeguards/reminder-bug.design");
 
@@ -137,6 +141,31 @@ fn several_jobs_overlap_at_once() {
     let caveat = failure(&with_job("a = 0, b = 0", &jobs, "A.a + A.b <= 3"));
     assert!(caveat.sentence.ends_with("two runs each of “use” and “other” overlap."), "{caveat:?}");
     assert_passes(&with_job("a = 0, b = 0", &jobs, "A.a + A.b <= 4"));
+}
+
+#[test]
+fn an_overlap_is_combined_with_the_query_of_another_job() {
+    let caveat = failure(PUBLISH_BUG);
+    assert_eq!((caveat.kind, caveat.line), (CaveatKind::StaleGuard, 11));
+    assert_passes(PUBLISH);
+    assert_passes(&PUBLISH_BUG.replace("saved", "assume one worker saved"));
+}
+
+#[test]
+fn an_overlap_is_combined_with_two_late_calls() {
+    let caveat = failure(TOMBSTONE_BUG);
+    let condition = "two runs of “reserve” overlap, with up to 2 identical calls late at once.";
+    assert!(caveat.sentence.ends_with(condition), "{}", caveat.sentence);
+    assert_passes(TOMBSTONE);
+}
+
+#[test]
+fn a_search_of_combined_weakenings_that_reaches_its_limit_is_not_claimed() {
+    let bound = "stops a search of combined weakenings";
+    let limits = SearchLimits { states: 500, ..SearchLimits::default() };
+    let report = check_with(PUBLISH, limits, &mut |_| {}).unwrap();
+    assert!(report.scope.contains(bound), "{report:?}");
+    assert!(!check(PUBLISH).unwrap().scope.contains(bound));
 }
 
 #[test]
