@@ -2,6 +2,7 @@
 //! program becomes a failure-free run with three participants.
 
 mod advice;
+pub(crate) mod assumptions;
 pub(crate) mod classify;
 mod decoded;
 pub(crate) mod faults;

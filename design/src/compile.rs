@@ -17,11 +17,15 @@ mod types;
 
 use alloc::{format, string::String, vec, vec::Vec};
 
-use coordinator_input::unix_line_ends;
+use coordinator_input::{Kind, SeparatorError, unix_line_ends};
 use coordinator_lab::{Diagnostic, Position, Span};
 
 pub use self::highlight::classes;
-use self::{advice::error, cursor::Cursor, lexer::Token};
+use self::{
+    advice::{error, fixable},
+    cursor::Cursor,
+    lexer::Token,
+};
 use crate::{
     Design, Handler, Role,
     code::{Assumed, Op},
@@ -50,6 +54,12 @@ impl Design {
     /// The spans of errors refer to `source` as given. A design keeps its source with `\n` line
     /// endings and without a byte order mark.
     pub fn parse(source: &str) -> Result<Self, Vec<Diagnostic>> {
+        check_separators(source)?;
+        Self::parse_stored(source)
+    }
+
+    /// Like [`Self::parse`], for the source in a stored run, whose comments may have any character.
+    pub fn parse_stored(source: &str) -> Result<Self, Vec<Diagnostic>> {
         let normal = normalised(source).map_err(|error| vec![error])?;
         // Compile the source as given first, so that the spans of its errors refer to that text.
         if normal != source {
@@ -57,6 +67,14 @@ impl Design {
         }
         compile(&normal).map_err(|error| vec![error])
     }
+}
+
+/// Refuses a design or a Lab program that has a [`SeparatorError`].
+pub fn check_separators(source: &str) -> Result<(), Vec<Diagnostic>> {
+    let Some(error) = SeparatorError::of(source, Kind::Design) else { return Ok(()) };
+    let SeparatorError { start, end, line, column, .. } = error;
+    let span = Span { at: Position { line, column }, start, end };
+    Err(vec![fixable(span, format!("{error}."), "\n")])
 }
 
 /// Returns a piece of a source for quoting: without comments, and with at most one space between

@@ -33,7 +33,7 @@ mod words;
 pub use act::{Act, ActKind, Timeout};
 pub use budget::Budget;
 pub use code::{Assumption, Design, Handler, Role, Rule, RuleKind, Trigger, Variable};
-pub use compile::classes;
+pub use compile::{check_separators, classes};
 pub use flow::{IdleAssumption, Vacuity, VacuityKind};
 pub use interpreter::{Advance, Frame, Message, Stop};
 pub use limit::{COPIES, Halt, Limit};

@@ -59,7 +59,7 @@ impl Weakening {
     /// # Errors
     /// If the source exceeds a limit.
     pub fn parse(&self, original: &Design) -> Result<Design, Vec<Diagnostic>> {
-        let mut design = Design::parse(&self.source)?;
+        let mut design = Design::parse_stored(&self.source)?;
         // A second late copy on top of a weakening would multiply the states.
         design.late_copies = self.copies.unwrap_or(1);
         design.event_copies = self.copies.unwrap_or(design.event_copies);

@@ -3,7 +3,7 @@
 use alloc::borrow::Cow;
 
 use crate::{
-    Kind, Language,
+    Kind,
     fence::without_fence,
     spaces::{Syntax, replace_outside_strings},
 };
@@ -15,14 +15,7 @@ use crate::{
 /// text is returned unchanged. It is called only if there is something to clean. For source code it
 /// may always return `false`, because only characters that the language rejects are changed.
 pub fn clean(text: &str, kind: Kind, is_valid: impl FnOnce(&str) -> bool) -> Cow<'_, str> {
-    let syntax = match (kind, kind.language()) {
-        (_, Some(Language::Python)) => Syntax::Python,
-        (_, Some(Language::JavaScript)) => Syntax::JavaScript,
-        (Kind::Lab | Kind::Design | Kind::Script, None) => Syntax::Lab,
-        (_, None) => Syntax::Data,
-    };
-
-    let cleaned = replace_outside_strings(&without_fence(text), syntax);
+    let cleaned = replace_outside_strings(&without_fence(text), Syntax::of(kind));
     if cleaned == text || is_valid(text) { Cow::Borrowed(text) } else { Cow::Owned(cleaned) }
 }
 
@@ -31,6 +24,7 @@ mod tests {
     use alloc::string::String;
 
     use super::*;
+    use crate::Language;
 
     const PYTHON: Kind = Kind::Code(Language::Python);
     const JAVASCRIPT: Kind = Kind::Code(Language::JavaScript);

@@ -20,6 +20,7 @@ mod kind;
 mod link;
 mod prose;
 mod script;
+mod separator;
 mod spaces;
 mod text;
 
@@ -28,4 +29,5 @@ pub use code::{Language, is_not_data, is_typescript};
 pub use fence::{FenceError, IgnoredLines, inside_fence};
 pub use kind::Kind;
 pub use link::{is_link, repair_link};
+pub use separator::{SEPARATORS, SeparatorError};
 pub use text::{EncodingError, unix_line_ends};

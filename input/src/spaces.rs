@@ -2,6 +2,8 @@
 
 use alloc::string::String;
 
+use crate::{Kind, Language};
+
 const BYTE_ORDER_MARK: &str = "\u{feff}";
 
 /// The way in which a language writes its strings and comments.
@@ -13,6 +15,17 @@ pub(crate) enum Syntax {
     Lab,
     Python,
     JavaScript,
+}
+
+impl Syntax {
+    pub(crate) const fn of(kind: Kind) -> Self {
+        match (kind, kind.language()) {
+            (_, Some(Language::Python)) => Self::Python,
+            (_, Some(Language::JavaScript)) => Self::JavaScript,
+            (Kind::Lab | Kind::Design | Kind::Script, None) => Self::Lab,
+            (_, None) => Self::Data,
+        }
+    }
 }
 
 /// Returns whether a character looks like a space, but is not the ASCII one.
@@ -40,27 +53,37 @@ pub(crate) fn replace_everywhere(text: &str) -> String {
 /// Returns the text with ordinary spaces and no zero-width ones, except in its strings and
 /// comments.
 pub(crate) fn replace_outside_strings(text: &str, syntax: Syntax) -> String {
-    let mut rest = text.strip_prefix(BYTE_ORDER_MARK).unwrap_or(text);
+    let rest = text.strip_prefix(BYTE_ORDER_MARK).unwrap_or(text);
     let mut cleaned = String::from(&text[..text.len() - rest.len()]);
-    // The last visible character of the current line.
-    let mut previous = None;
-    while let Some(first) = rest.chars().next() {
-        let length = literal_length(rest, syntax, previous).unwrap_or_else(|| first.len_utf8());
-        let (piece, after) = rest.split_at(length);
-        if is_unusual_space(first) && !keeps_space(syntax, &cleaned, after) {
+    for (start, piece) in pieces(rest, syntax) {
+        let after = &rest[start + piece.len()..];
+        if piece.starts_with(is_unusual_space) && !keeps_space(syntax, &cleaned, after) {
             cleaned.push(' ');
-        } else if !is_zero_width(first) {
+        } else if !piece.starts_with(is_zero_width) {
             cleaned.push_str(piece);
         }
+    }
+    cleaned
+}
+
+/// Splits a text into strings, comments and single other characters, each with its byte offset.
+pub(crate) fn pieces(text: &str, syntax: Syntax) -> impl Iterator<Item = (usize, &str)> {
+    let mut end = 0;
+    // The last visible character of the current line.
+    let mut previous = None;
+    core::iter::from_fn(move || {
+        let (start, rest) = (end, &text[end..]);
+        let first = rest.chars().next()?;
+        end += literal_length(rest, syntax, previous).unwrap_or_else(|| first.len_utf8());
+        let piece = &text[start..end];
 
         if matches!(first, '\n' | '\r') {
             previous = None;
         } else if !is_blank(first) {
             previous = piece.chars().next_back();
         }
-        rest = after;
-    }
-    cleaned
+        Some((start, piece))
+    })
 }
 
 /// Returns whether an unusual space between two texts has a meaning of its own, or is already

@@ -12,7 +12,7 @@ mod tests;
 use std::sync::LazyLock;
 
 use coordinator_engine::scenario::Draft;
-use coordinator_input::unix_line_ends;
+use coordinator_input::{Kind, SeparatorError, unix_line_ends};
 use coordinator_protocols::protocol::ProtocolFamily;
 use serde::{Deserialize, Serialize, de::IgnoredAny};
 
@@ -186,6 +186,12 @@ impl Task {
         }
 
         let text = &*unix_line_ends(text);
+        // TOML writes its strings and comments as Python does.
+        let syntax = Kind::Code(coordinator_input::Language::Python);
+        if let Some(error) = SeparatorError::of(text, syntax) {
+            return Err(Error(format!("Line {} of the task: {error}", error.line)));
+        }
+
         let located = |error: toml::de::Error| {
             let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
             Error(format!("Line {} of the task: {}", before.split('\n').count(), error.message()))

@@ -15,9 +15,9 @@ use std::{
 
 use coordinator_engine::registry::ProtocolId;
 use coordinator_input::{FenceError, Kind, clean};
-use coordinator_saga::{Assumptions, Contents, MAX_BYTES, contents, resembles_definition};
+use coordinator_saga::{Contents, MAX_BYTES, contents, resembles_definition};
 
-use super::{folder::has_extension, identify, kind_of, preview, protocols, scenario};
+use super::{assumptions, folder::has_extension, identify, kind_of, preview, protocols, scenario};
 
 /// The extensions of the files that are searched for saga definitions.
 const SAGA_EXTENSIONS: [&str; 9] =
@@ -114,7 +114,7 @@ impl Evidence {
 /// Classifies a regular file, or a link that leads nowhere.
 pub(crate) fn classify(path: &Path, wanted: Wanted) -> Class {
     let name = path.to_string_lossy();
-    if name.ends_with(Assumptions::SUFFIX) {
+    if assumptions::definition_of(&name).is_some() {
         return Class::Unrelated;
     }
     if wanted == Wanted::Everything && has_extension(path, &["design", "lab"]) {
@@ -184,7 +184,7 @@ fn is_examined(path: &Path) -> bool {
 }
 
 fn has_assumptions(path: &Path) -> bool {
-    Path::new(&format!("{}{}", path.display(), Assumptions::SUFFIX)).exists()
+    !assumptions::beside(&path.to_string_lossy()).is_empty()
 }
 
 /// Reads as much of a file as any reader takes. Also returns whether the rest of it seems to have a

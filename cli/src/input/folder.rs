@@ -131,8 +131,10 @@ fn is_ignored(entry: &DirEntry) -> bool {
     if entry.file_type().is_dir() {
         is_hidden || entry.file_name() == "node_modules"
     } else {
-        // Editors lock a file with a hidden link that leads nowhere.
+        // Editors lock a file with a hidden link that leads nowhere. On other file systems and in
+        // archives, macOS keeps the attributes of `NAME` in `._NAME`.
         is_hidden && entry.path_is_symlink()
+            || entry.file_name().as_encoded_bytes().starts_with(b"._")
     }
 }
 

@@ -5,14 +5,14 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use coordinator_saga::{Assumptions, Contents, MAX_BYTES, contents};
+use coordinator_saga::{Contents, MAX_BYTES, contents};
 
 use super::{problem, source::definition};
 use crate::{
     answer::Problem,
     args::saga as args,
     input::{
-        self,
+        self, assumptions,
         classify::Wanted,
         folder::{self, Search, Unreadable, identity},
     },
@@ -135,8 +135,7 @@ pub(super) fn express_in(
 
 /// Recognises the assumptions that a pattern such as `*.yaml` lists beside their definition.
 pub(crate) fn is_assumptions_of(arguments: &[String], path: &str) -> bool {
-    path.strip_suffix(Assumptions::SUFFIX)
-        .is_some_and(|it| arguments.iter().any(|other| other == it))
+    assumptions::definition_of(path).is_some_and(|it| arguments.iter().any(|other| other == it))
 }
 
 fn no_definition(folder: &Path) -> String {

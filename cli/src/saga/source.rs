@@ -114,7 +114,7 @@ impl<'a> Source<'a> {
 
         let mut source = Self::without_assumptions(file, selection)?;
         let exists = |path: &String| selection.assumptions.is_some() || Path::new(path).exists();
-        if let Some(file) = source.assumptions_path().filter(exists) {
+        if let Some(file) = source.assumptions_path()?.filter(exists) {
             let text = read(&file)?.text;
             let text =
                 clean(&text, Kind::Assumptions, |raw| Assumptions::parse(raw).is_ok()).into_owned();
@@ -172,9 +172,17 @@ impl<'a> Source<'a> {
 
     /// Returns the path of the assumptions file, which need not exist. Standard input has no
     /// default.
-    pub(super) fn assumptions_path(&self) -> Option<String> {
-        let beside = || (self.file != "-").then(|| format!("{}{}", self.file, Assumptions::SUFFIX));
-        self.selection.assumptions.clone().or_else(beside)
+    pub(super) fn assumptions_path(&self) -> Result<Option<String>, Problem> {
+        if self.selection.assumptions.is_some() || self.file == "-" {
+            return Ok(self.selection.assumptions.clone());
+        }
+        match &input::assumptions::beside(self.file)[..] {
+            [] => Ok(Some(format!("{}{}", self.file, Assumptions::SUFFIX))),
+            [path] => Ok(Some(path.clone())),
+            [first, second, ..] => Err(problem(format_args!(
+                "both `{first}` and `{second}` exist: merge them into one file"
+            ))),
+        }
     }
 
     /// Prepares the check of the state machines that `--machine` selects.

@@ -21,6 +21,7 @@ mod folders;
 mod full_check;
 mod heard;
 mod help;
+mod ignored_text;
 mod kits;
 mod lab;
 mod list;

@@ -39,7 +39,7 @@ fn a_text_scenario_with_conflicting_settings_runs_with_a_warning() {
         "seed: 2\nseed: 02\n",
         "participants: 2\nvotes: yes, no\n",
         "at tick 1: crash p1\nat tick 1: crash p2\n",
-        "seed: 2\n----\nseed: 3\n",
+        "seed: 2\n----\n# seed: 3\n",
     ] {
         assert_eq!(warnings(settings), "", "{settings}");
     }

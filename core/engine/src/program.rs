@@ -146,6 +146,12 @@ impl Program {
     /// # Errors
     /// Returns all diagnostics, in source order.
     pub fn parse(text: &str) -> Result<Self, Vec<Diagnostic>> {
+        coordinator_design::check_separators(text)?;
+        Self::parse_stored(text)
+    }
+
+    /// Like [`Self::parse`], for the source in a stored run, whose comments may have any character.
+    fn parse_stored(text: &str) -> Result<Self, Vec<Diagnostic>> {
         let lines: String = text.trim_end().lines().flat_map(|line| [line, "\n"]).collect();
         lab::Program::parse(&lines).map(Self::of_lab)
     }
@@ -190,7 +196,7 @@ impl Program {
         if text.trim_start().starts_with('{') {
             return Self::recording(text).map_err(|why| format!("`program`: {why}"));
         }
-        Self::parse(text).map_err(|errors| first_error(&errors))
+        Self::parse_stored(text).map_err(|errors| first_error(&errors))
     }
 
     /// Returns the source compressed for a link (RFC 1951).

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use coordinator_input::unix_line_ends;
+use coordinator_input::{Kind, SeparatorError, unix_line_ends};
 use saphyr_parser::{Event, Marker, Parser, ScalarStyle, ScanError, Span, StrInput, Tag};
 
 use super::{Entry, MAX_COPIES, MAX_DEPTH, Node, Scalar, Value, check_size, comments, json};
@@ -26,6 +26,10 @@ pub(super) fn documents(source: &str) -> Result<Vec<Node>, Error> {
     if let Some(offset) = source.find('\0') {
         let line = number(source[..offset].split('\n').count());
         return Err(Error::new(line, 0, "the file has a NUL character, so it is not YAML or JSON"));
+    }
+    // YAML 1.1, which many tools follow, ends a line at some of these characters.
+    if let Some(error) = SeparatorError::of(&source, Kind::SagaDefinition) {
+        return Err(Error::new(error.line, error.column, error.to_string()));
     }
 
     let json = json::to_yaml(&source);

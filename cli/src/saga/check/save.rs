@@ -33,7 +33,7 @@ pub(super) fn assumptions<'a>(
         return Err(errors(file, document).next().unwrap_or_else(needless).into());
     }
 
-    let path = source.assumptions_path().filter(|path| path != "-");
+    let path = source.assumptions_path()?.filter(|path| path != "-");
     let path = path.ok_or_else(|| Problem::new("use --assumptions to name the file to write"))?;
     if Path::new(&path).exists() {
         let advice =

@@ -147,7 +147,8 @@ impl Program {
     /// Parses a design's source or its [text](Self::text). Returns `None` for another kind of
     /// program.
     pub(crate) fn read_design(text: &str) -> Option<Result<Self, String>> {
-        let parse = |source: &str| Design::parse(source).map_err(|errors| first_error(&errors));
+        let parse =
+            |source: &str| Design::parse_stored(source).map_err(|errors| first_error(&errors));
         let Some(fields) = text.trim_start().strip_prefix('{') else {
             let mut words = text.lines().filter_map(|line| line.split_whitespace().next());
             let first = words.find(|word| !word.starts_with(['#', '/']))?;

@@ -5,6 +5,7 @@ mod tests;
 
 use alloc::{format, string::String, vec::Vec};
 
+use coordinator_input::SEPARATORS;
 use coordinator_protocols::protocol::{
     Level, ProtocolInfo, READ_BACK, Script, ScriptError, ScriptInfo, WorkOutcome,
 };
@@ -74,6 +75,8 @@ impl Draft {
 
     /// Parses and stores a script. After an error, the draft is unchanged.
     pub(super) fn read_script(&mut self, text: &str) -> Result<(), WorkloadError> {
+        // As white space, a separator would join two transactions.
+        let text = &text.replace(SEPARATORS, "\n");
         self.require_labels(text)?;
         match self.script_info()?.parse(text) {
             // Only a workload remembers a missing label.
@@ -152,7 +155,10 @@ impl Scenario {
     /// # Errors
     /// Returns the reason why the script is invalid, or why an intervention no longer fits.
     pub fn with_transactions(&self, script: &str) -> Result<Self, String> {
-        self.with_lines(&[format!("script: {}", script.replace('\n', ";"))])
+        self.with_lines(&[format!(
+            "script: {}",
+            script.replace(SEPARATORS, ";").replace('\n', ";")
+        )])
     }
 
     /// Returns a built-in store without its faults, on the shards that a new script gets. Any other

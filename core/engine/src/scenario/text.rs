@@ -15,13 +15,14 @@
 //! their defaults. `title` names the run. All other lines are interventions or notes. A note is
 //! shown at a step, as in `just after C receives its 3rd vote: note All votes are in`. A line that
 //! begins with `#` is a comment. A line `----` ends the scenario, and golden runs store their
-//! expected output after it. For the protocol `lab`, the source follows a line `program:`, indented
-//! by four spaces.
+//! expected output after it. A setting or an intervention there is an error. For the protocol `lab`,
+//! the source follows a line `program:`, indented by four spaces.
 //!
 //! Case is ignored, except in the message names of a Lab source. A role name can replace a process
 //! name if only one process has that role, and an intervention may be one sentence, as in
 //! `crash the coordinator before C’s first log write`.
 
+mod divider;
 mod intervention;
 mod overridden;
 
@@ -36,6 +37,7 @@ use core::{
     str::FromStr,
 };
 
+use coordinator_input::{Kind, SeparatorError};
 use coordinator_protocols::protocol::{OptionKind, WorkOutcome};
 use thiserror::Error;
 
@@ -70,7 +72,7 @@ pub enum TextError {
     Invalid(#[from] Invalid),
 }
 
-/// The line that ends a run; what follows is not read.
+/// The line that ends a run.
 const END: &str = "----";
 /// The prefix that marks a note, in place of a fault.
 const NOTE: &str = "note ";
@@ -79,11 +81,21 @@ const NOTE: &str = "note ";
 fn lines(text: &str) -> impl Iterator<Item = (usize, &str, Option<&str>)> {
     let numbered = (1..).zip(text.lines()).map(|(line, text)| (line, text.trim()));
     let before_end = numbered.take_while(|(_, text)| *text != END);
-    before_end.filter(|(_, text)| !text.is_empty() && !text.starts_with('#')).map(|(line, text)| {
-        match text.split_once(": ").or_else(|| text.split_once(':')) {
-            Some((left, right)) => (line, left.trim_end(), Some(right.trim())),
-            None => (line, text, None),
-        }
+    before_end.filter_map(|(line, text)| halves(text).map(|(left, right)| (line, left, right)))
+}
+
+/// Splits a trimmed line at its first colon. Returns `None` for a comment or an empty line.
+fn halves(text: &str) -> Option<(&str, Option<&str>)> {
+    let is_significant = !text.is_empty() && !text.starts_with('#');
+    is_significant.then(|| match text.split_once(": ").or_else(|| text.split_once(':')) {
+        Some((left, right)) => (left.trim_end(), Some(right.trim())),
+        None => (text, None),
+    })
+}
+
+fn check_separators(text: &str) -> Result<(), TextError> {
+    SeparatorError::of(text, Kind::Scenario).map_or(Ok(()), |error| {
+        Err(TextError::Line { line: error.line as usize, why: error.to_string() })
     })
 }
 
@@ -91,11 +103,13 @@ impl Scenario {
     /// Parses a scenario in the text format. If a setting is given twice, the last value applies,
     /// and [`Self::overridden_settings`] reports the other.
     pub fn from_text(text: &str) -> Result<Self, TextError> {
+        check_separators(text)?;
         Self::read(text, Some(&LANGUAGE), None)
     }
 
     /// Like `from_text`, but without support for the protocol `lab`.
     pub fn from_text_without_program(text: &str) -> Result<Self, TextError> {
+        check_separators(text)?;
         Self::read(text, Some(&WORKFLOWS_AND_DESIGNS), None)
     }
 
@@ -159,6 +173,7 @@ impl Scenario {
             draft.interventions.push(intervention);
         }
 
+        divider::check_rest(&text, names)?;
         Ok(draft.build()?)
     }
 
