@@ -57,21 +57,15 @@ impl Drop for Child {
 }
 
 #[cfg(unix)]
-mod group {
+pub(crate) mod group {
     use std::{
-        io::{self, IsTerminal},
+        io,
         os::unix::process::CommandExt,
         process::{Child, Command},
-        sync::{Mutex, MutexGuard, Once, PoisonError},
-        thread,
+        sync::{Mutex, MutexGuard, PoisonError},
     };
 
     use rustix::process::{Pid, Signal, kill_process_group};
-    use signal_hook::{
-        consts::{SIGHUP, SIGINT, SIGQUIT, SIGTERM},
-        iterator::Signals,
-        low_level::emulate_default_handler,
-    };
 
     fn running() -> MutexGuard<'static, Vec<Pid>> {
         static GROUPS: Mutex<Vec<Pid>> = Mutex::new(Vec::new());
@@ -79,8 +73,7 @@ mod group {
     }
 
     pub(super) fn spawn(command: &mut Command) -> io::Result<Child> {
-        static WATCH: Once = Once::new();
-        WATCH.call_once(watch_signals);
+        crate::signals::watch();
         // The lock is taken first, so that a signal cannot miss the new group.
         let mut groups = running();
         let child = command.process_group(0).spawn()?;
@@ -94,24 +87,13 @@ mod group {
         running().retain(|it| *it != group);
     }
 
-    fn watch_signals() {
-        // Handling SIGHUP would defeat `nohup`, which redirects standard error away from the
-        // terminal.
-        let hangup = io::stderr().is_terminal().then_some(SIGHUP);
-        let Ok(mut signals) = Signals::new([SIGINT, SIGQUIT, SIGTERM].into_iter().chain(hangup))
-        else {
-            return;
-        };
-
-        thread::spawn(move || {
-            for signal in &mut signals {
-                let groups = running();
-                for group in groups.iter() {
-                    let _ = kill_process_group(*group, Signal::KILL);
-                }
-                let _ = emulate_default_handler(signal);
-            }
-        });
+    /// Kills every group. No other can start until the guard is dropped.
+    pub(crate) fn kill_all() -> MutexGuard<'static, Vec<Pid>> {
+        let groups = running();
+        for group in groups.iter() {
+            let _ = kill_process_group(*group, Signal::KILL);
+        }
+        groups
     }
 }
 

@@ -32,6 +32,7 @@ mod search;
 mod several;
 mod shell;
 mod shrink;
+mod signals;
 mod spec;
 #[cfg(feature = "stateright")]
 mod stateright;

@@ -8,22 +8,23 @@ use self::replace::Existing;
 use crate::{
     answer::{Answer, Problem, note},
     input::Decoded,
+    signals,
 };
 
 /// Writes a file, replacing it if it exists.
 pub(crate) fn write(path: &Path, text: &str) -> Result<(), Problem> {
+    let _deferred = (!replace::is_stream(path)).then(signals::defer);
     replace::write(path, text.as_bytes(), Existing::Replace).map_err(|why| cannot_write(path, &why))
 }
 
 /// Replaces a file that was read as `before` with an edited text, and keeps its UTF-8 byte order
 /// mark. After an error, the file is unchanged.
 pub(crate) fn edit(path: &str, before: &Decoded, text: &str) -> Result<(), Problem> {
-    replace::write(
-        Path::new(path),
-        before.with_mark(text).as_bytes(),
-        Existing::Edit(&before.bytes),
-    )
-    .map_err(|why| unchanged(path, why))?;
+    let (text, deferred) = (before.with_mark(text), signals::defer());
+    replace::write(Path::new(path), text.as_bytes(), Existing::Edit(&before.bytes))
+        .map_err(|why| unchanged(path, why))?;
+    drop(deferred);
+
     if before.is_utf16 {
         note(format_args!("`{path}` was UTF-16, and is now UTF-8"));
     }
@@ -37,6 +38,11 @@ pub(crate) fn unchanged(path: &str, why: impl Display) -> Problem {
 
 /// Writes a file that must not exist yet.
 pub(crate) fn create(path: &Path, text: &str) -> Result<(), Problem> {
+    let _deferred = signals::defer();
+    write_new(path, text)
+}
+
+fn write_new(path: &Path, text: &str) -> Result<(), Problem> {
     replace::write(path, text.as_bytes(), Existing::Refuse).map_err(|why| cannot_write(path, &why))
 }
 
@@ -44,6 +50,8 @@ pub(crate) fn create(path: &Path, text: &str) -> Result<(), Problem> {
 /// exists or cannot be written.
 pub(crate) fn create_all<T: AsRef<str>>(folder: &Path, files: &[(T, T)]) -> Result<(), Problem> {
     files.iter().try_for_each(|(name, _)| ensure_absent(&folder.join(name.as_ref())))?;
+
+    let _deferred = signals::defer();
     for (index, (name, text)) in files.iter().enumerate() {
         if let Err(problem) = create_with_folder(&folder.join(name.as_ref()), text.as_ref()) {
             // The files so far would block the next attempt.
@@ -62,7 +70,7 @@ fn create_with_folder(path: &Path, text: &str) -> Result<(), Problem> {
             Problem::new(format_args!("cannot create `{}`: {why}", parent.display()))
         })?;
     }
-    create(path, text)
+    write_new(path, text)
 }
 
 /// Writes `text` to a new file or, without a path, returns it for standard output.

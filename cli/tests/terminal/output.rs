@@ -108,6 +108,67 @@ mod linux {
     }
 
     #[test]
+    fn an_export_reaches_every_hard_link_and_an_edit_refuses_one() {
+        let folder = tempfile::tempdir().unwrap();
+        let (one, other) = (folder.path().join("one"), folder.path().join("other"));
+        let source = super::template() + "\n\n\n";
+        fs::write(&one, &source).unwrap();
+        fs::hard_link(&one, &other).unwrap();
+
+        shell(folder.path(), "\"$0\" lab fmt one").is_refused_with(&["unchanged", "hard link"]);
+        let export = "\"$0\" export x1 --output one --format";
+        shell(folder.path(), &format!("trap '' XFSZ; ulimit -f 16; {export} svg"))
+            .is_refused_with(&["cannot write"]);
+        assert_eq!(fs::read_to_string(&one).unwrap(), source);
+
+        for format in ["svg", "mermaid"] {
+            shell(folder.path(), &format!("{export} {format}")).exits(0);
+            let expected = say(&["export", "x1", "--format", format]).out;
+            assert_eq!(fs::read_to_string(&other).unwrap(), expected);
+        }
+        assert_eq!(fs::read_dir(&folder).unwrap().count(), 2);
+    }
+
+    #[test]
+    fn an_export_replaces_a_writable_file_in_a_read_only_folder() {
+        let folder = tempfile::tempdir().unwrap();
+        let script = "echo old > a; chmod a-w .; \"$0\" export x1 --format mermaid --output a; chmod u+w .; cat a";
+        assert_eq!(shell(folder.path(), script).out, say(&["export", "x1", "--format=mermaid"]).out);
+    }
+
+    #[test]
+    fn a_replaced_file_keeps_its_extended_attributes() {
+        use rustix::fs::{XattrFlags, getxattr, setxattr};
+
+        let folder = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).unwrap();
+        let file = folder.path().join("a");
+        fs::write(&file, super::template() + "\n\n\n").unwrap();
+        setxattr(&file, "user.tag", b"red", XattrFlags::empty()).unwrap();
+        for command in ["lab fmt a", "export x1 --format mermaid --output a"] {
+            shell(folder.path(), &format!("\"$0\" {command}")).exits(0);
+            let mut value = [0_u8; 3];
+            assert_eq!(getxattr(&file, "user.tag", &mut value), Ok(3), "{command}");
+            assert_eq!(&value, b"red");
+        }
+    }
+
+    #[test]
+    fn sarif_names_the_target_of_a_link_and_ends_every_region() {
+        let folder = tempfile::tempdir().unwrap();
+        let script = "mkdir real; ln -s real linked; echo 'steps: 1' > real/a.yaml; ln -s real/a.yaml b.yaml; \
+            printf '\\0' > real/c.yaml; \"$0\" saga check --sarif b.yaml linked/c.yaml";
+        let log = shell(folder.path(), script).exits(2).json();
+
+        let results = log["runs"][0]["results"].as_array().unwrap();
+        assert_eq!(results.len(), 2);
+        for (result, uri) in results.iter().zip(["real/a.yaml", "real/c.yaml"]) {
+            let location = &result["locations"][0]["physicalLocation"];
+            assert_eq!(location["artifactLocation"]["uri"], uri);
+            assert!(location["region"]["endColumn"].is_u64(), "{location}");
+        }
+    }
+
+    #[test]
     fn a_folder_may_be_deeper_than_the_limit_on_open_files() {
         let folder = tempfile::tempdir().unwrap();
         let deepest = folder.path().join("a/".repeat(100));
