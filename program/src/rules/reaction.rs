@@ -1,6 +1,8 @@
 //! One input of a process and the effects of its handler, with the assertions that rules are
 //! written in.
 
+use std::collections::BTreeSet;
+
 use serde_json::{Value, json};
 
 use super::{
@@ -313,9 +315,27 @@ impl<'a> Reaction<'a> {
     }
 
     pub(super) fn never_sends(&mut self, kinds: &[&str]) -> &mut Self {
+        self.never_sends_because(kinds, String::new)
+    }
+
+    /// Forbids messages while some processes still owe a reply. `replied` completes "p1 has not".
+    pub(super) fn never_sends_before(
+        &mut self,
+        kinds: &[&str],
+        missing: &BTreeSet<Name>,
+        replied: &str,
+    ) -> &mut Self {
+        self.never_sends_because(kinds, || {
+            let names: Vec<_> = missing.iter().copied().collect();
+            let verb = if names.len() == 1 { "has" } else { "have" };
+            format!(", because {} {verb} not {replied} yet", listed(&names, "and"))
+        })
+    }
+
+    fn never_sends_because(&mut self, kinds: &[&str], reason: impl Fn() -> String) -> &mut Self {
         for kind in kinds {
-            if let Some(effect) = self.find_worst(|effect| effect["body"]["type"] == *kind) {
-                self.forbids(effect, &format!("send {kind}"));
+            if let Some(effect) = self.sent(kind) {
+                self.forbids(effect, &format!("send {kind}{}", reason()));
             }
         }
         self

@@ -317,9 +317,9 @@ fn remarks_on_lines(mark: &Mark<'_>, reply: &Value) -> Vec<String> {
         remarks.push(format!("Line {line} did not run, so check the conditions that lead to it."));
     }
     if let (Some(line), Some(miss)) = (mark.line, &mark.near_miss) {
-        let (written, name) = (miss.written, &miss.name);
+        let (written, problem, name) = (miss.written, miss.problem(), &miss.name);
         remarks.push(format!(
-            "Line {line} tests for `{written}`, which is not declared. Did you mean `{name}`?"
+            "Line {line} tests for `{written}`, which is {problem}. Did you mean `{name}`?"
         ));
     }
     remarks

@@ -28,16 +28,19 @@ const MAX_EDITS: usize = 2;
 pub(in crate::rules) struct NearMiss<'a> {
     pub(in crate::rules) written: &'a str,
     pub(in crate::rules) name: String,
+    /// What the condition tests, if the string is declared as something else.
+    subject: Subject,
 }
 
 impl<'a> Code<'a> {
-    /// Marks the first condition in the role's code with an undeclared string that resembles a name
-    /// that the process has met. A slip about any other name cannot have caused this finding.
+    /// Marks the first condition in the role's code with a string that is undeclared, or declared as
+    /// something else, and resembles a name that the process has met. A slip about any other name
+    /// cannot have caused this finding.
     pub(super) fn near_miss(&self, session: &Session, finding: &Finding) -> Option<Mark<'a>> {
         let greeting = session.declarations();
         let role = finding.role();
-        let states = greeting["roles"].as_object().into_iter().flat_map(|roles| roles.values());
-        let tables = states.chain(["messages", "records", "timers"].map(|key| &greeting[key]));
+        let roles = || greeting["roles"].as_object().into_iter().flat_map(|roles| roles.values());
+        let tables = roles().chain(["messages", "records", "timers"].map(|key| &greeting[key]));
         let declared: Vec<&str> =
             tables.filter_map(Value::as_object).flat_map(|it| it.keys()).map(|it| &**it).collect();
 
@@ -66,13 +69,35 @@ impl<'a> Code<'a> {
             !class.eq_ignore_ascii_case(role)
                 && greeting["roles"].get(class.to_lowercase()).is_some()
         };
+        let has = |table: &Value, word: &str| table.get(word).is_some();
+        let is_state = |word: &str| roles().any(|states| has(states, word));
+        let is_type =
+            |word: &str| has(&greeting["messages"], word) || has(&greeting["records"], word);
+
         let mut functions = self.own.iter().map(|at| &self.functions[*at]);
         functions.find_map(|function| {
+            // The code outside a role's class may serve other roles too.
+            let is_shared = !function.class.eq_ignore_ascii_case(role);
+            let fits = |subject: Subject, word: &str| match subject {
+                Subject::State if is_shared => is_state(word),
+                Subject::State => has(&greeting["roles"][role], word),
+                Subject::Type => is_type(word) || !is_state(word),
+                Subject::Other => true,
+            };
+            let slip = |line: &Line<'a>| {
+                compared(line).find_map(|written| {
+                    let subject = Subject::of(line.code, written);
+                    let names = names().filter(|name| fits(subject, name));
+                    if declared.contains(&written) && !fits(subject, written) {
+                        Some(NearMiss { written, name: nearest(written, names)?.into(), subject })
+                    } else {
+                        NearMiss::undeclared(written, names).filter(|_| !is_known(written))
+                    }
+                })
+            };
+
             let body = if is_other_role(function.class) { &[] } else { function.body() };
-            let (line, near_miss) = body.iter().find_map(|line| {
-                let mut unknown = compared(line).filter(|word| !is_known(word));
-                Some((line, unknown.find_map(|written| NearMiss::of(written, names()))?))
-            })?;
+            let (line, near_miss) = body.iter().find_map(|line| Some((line, slip(line)?)))?;
             let near_miss = Some(near_miss);
             Some(Mark { near_miss, ..Mark::at(Some(function.name), Some(line.number)) })
         })
@@ -80,9 +105,46 @@ impl<'a> Code<'a> {
 }
 
 impl<'a> NearMiss<'a> {
-    fn of<'b>(written: &'a str, names: impl Iterator<Item = &'b str>) -> Option<Self> {
+    fn undeclared<'b>(written: &'a str, names: impl Iterator<Item = &'b str>) -> Option<Self> {
         let is_close = |name: &&str| strsim::levenshtein(written, name) <= MAX_EDITS;
-        Some(Self { written, name: nearest(written, names.filter(is_close))?.into() })
+        let name = nearest(written, names.filter(is_close))?.into();
+        Some(Self { written, name, subject: Subject::Other })
+    }
+
+    /// Says what is wrong with the string, in words that follow "which is".
+    pub(in crate::rules) const fn problem(&self) -> &'static str {
+        match self.subject {
+            Subject::State => "not a state of this role",
+            Subject::Type => "a state, and not a message or a record",
+            Subject::Other => "not declared",
+        }
+    }
+}
+
+/// The thing that a condition compares with a string.
+#[derive(Clone, Copy)]
+enum Subject {
+    /// The state of the process.
+    State,
+    /// The type of a message or a record.
+    Type,
+    Other,
+}
+
+impl Subject {
+    /// Finds the subject before a string and the rest of its list, by the names that the starters use.
+    fn of(code: &str, word: &str) -> Self {
+        let is_sign = |it: char| it.is_whitespace() || "=!([{,".contains(it);
+        let is_literal = |token: &str| token.starts_with(['"', '\'']) && !token.ends_with(']');
+        let tokens: Vec<&str> = code.split(is_sign).filter(|it| !it.is_empty()).collect();
+        let is_word = |token: &&str| token.split(['"', '\'']).nth(1) == Some(word);
+        let before = &tokens[..tokens.iter().position(is_word).unwrap_or(0)];
+
+        match before.iter().copied().rfind(|it| !is_literal(it) && !["in", "not"].contains(it)) {
+            Some("self.state" | "this.state") => Self::State,
+            Some("kind" | "type" | "body.type" | "\"type\"]" | "'type']") => Self::Type,
+            _ => Self::Other,
+        }
     }
 }
 

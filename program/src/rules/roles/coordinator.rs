@@ -168,7 +168,7 @@ impl Coordinator {
             "pre-commit-on-yes"
         });
         if !self.missing.is_empty() {
-            it.never_sends(&["PRE-COMMIT", "COMMIT", "ABORT"]);
+            it.never_sends_before(&["PRE-COMMIT", "COMMIT", "ABORT"], &self.missing, "voted");
         } else if self.version < Version::PreCommit {
             self.decide(it, Commit);
         } else {
@@ -187,7 +187,7 @@ impl Coordinator {
                 if self.missing.is_empty() {
                     self.decide(it, Commit);
                 } else {
-                    it.never_sends(&["COMMIT"]);
+                    it.never_sends_before(&["COMMIT"], &self.missing, "acknowledged");
                 }
             }
             (Phase::Decided(_) | Phase::Ended(_), "YES" | "NO")

@@ -164,9 +164,10 @@ impl Election {
                 if self.missing.is_empty() || self.skips_exempt(it) {
                     return self.end_round(it);
                 }
-                it.rule("whole-round").never_sends(&["COMMIT", "ABORT"]);
+                it.rule("whole-round");
+                it.never_sends_before(&["COMMIT", "ABORT"], &self.missing, "replied");
                 if self.duty == Duty::Collecting {
-                    it.never_sends(&["PRE-COMMIT"]);
+                    it.never_sends_before(&["PRE-COMMIT"], &self.missing, "replied");
                 }
                 None
             }
