@@ -12,7 +12,7 @@ use crate::{
     base_url::BaseUrl,
     design,
     input::{classify::Wanted, folder::Search},
-    lab, saga, search,
+    lab, progress, saga, search,
     several::{self, Entry},
     shell,
 };
@@ -76,7 +76,7 @@ fn all(
     }
 
     let mut entries = Vec::new();
-    for input in &inputs.others {
+    for input in progress::counting(&inputs.others) {
         entries.push(entry(input, flags, base)?);
     }
     if !inputs.sagas.is_empty() {

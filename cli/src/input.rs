@@ -48,6 +48,7 @@ pub(crate) const PARTICIPANTS: u8 = 3;
 const EXTENSIONS: [&str; 10] =
     ["json", "txt", "lab", "design", "yaml", "yml", "asl", "py", "js", "mjs"];
 const EMPTY: &str = "it is empty; expected a scenario or a Lab source";
+const COMMENT: &str = "a scenario in JSON cannot have a comment: delete the text before `{`";
 const NO_HEADER: &str = "not a scenario file or Lab source: it must begin with `{`, `protocol:` or `lab 1`. \
     A design begins with `design 1`, and a saga definition has the key `steps`, `StartAt` or `StartState`";
 
@@ -308,12 +309,19 @@ fn scenario(text: &str) -> Result<(Scenario, Vec<OverriddenSetting>), String> {
                 Ok((scenario, overridden))
             }
             Err(_) if text.trim().is_empty() => Err(EMPTY.into()),
+            Err(TextError::NoProtocol) if is_commented_json(text) => Err(COMMENT.into()),
             Err(TextError::NoProtocol) => Err(NO_HEADER.into()),
             Err(why) => Err(why.to_string()),
         }
     };
     parse(&clean(text, Kind::Scenario, |raw| parse(raw).is_ok()))
         .map_err(|why| FenceError::of(text).map_or(why, |error| error.to_string()))
+}
+
+/// Returns whether a text is a scenario in JSON that starts with a comment.
+fn is_commented_json(text: &str) -> bool {
+    let has_comment = ["//", "/*", "#"].iter().any(|mark| text.trim_start().starts_with(mark));
+    has_comment && text.contains("\"coordinator\"") && Kind::of("", text) == Kind::Scenario
 }
 
 fn program(text: &str) -> Result<Program, Vec<Diagnostic>> {

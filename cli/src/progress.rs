@@ -110,6 +110,19 @@ impl Drop for Stage {
     }
 }
 
+/// Iterates over files, and shows the number of the current one before its progress.
+pub(crate) fn counting<T>(files: &[T]) -> impl Iterator<Item = &T> {
+    let counts = (1..).map(|number| format!("File {number} of {}. ", files.len()));
+    // The last round, which has no file, removes the count.
+    let rounds = counts.zip(files.iter().map(Some)).chain([(String::new(), None)]);
+    rounds.map_while(|(count, file)| {
+        if let Some((line, _)) = line().as_mut() {
+            line.count = count;
+        }
+        file
+    })
+}
+
 fn describe(status: impl Display) {
     if let Some((line, _)) = line().as_mut() {
         line.status = status.to_string();
@@ -119,6 +132,8 @@ fn describe(status: impl Display) {
 /// A line that is updated in place, and erased when it is dropped.
 struct ProgressLine<W: Write> {
     out: W,
+    /// The number of the current file among several, or nothing.
+    count: String,
     /// The text before the time.
     status: String,
     /// The number of characters on the line.
@@ -127,12 +142,12 @@ struct ProgressLine<W: Write> {
 
 impl<W: Write> ProgressLine<W> {
     fn new(out: W) -> Self {
-        Self { out, status: WORKING.into(), width: 0 }
+        Self { out, count: String::new(), status: WORKING.into(), width: 0 }
     }
 
     fn update(&mut self, elapsed: Duration) {
         if elapsed >= DELAY {
-            let line = format!("{} {} s", self.status, elapsed.as_secs());
+            let line = format!("{}{} {} s", self.count, self.status, elapsed.as_secs());
             self.width = self.width.max(line.chars().count());
             self.write(&format!("\r{line:width$}", width = self.width));
         }
@@ -191,6 +206,16 @@ mod tests {
             line.update(2 * DELAY);
         });
         assert_eq!(updates, format!("\rWorking:_1_s\rS:_2_s______{}", erased(12)));
+    }
+
+    #[test]
+    fn the_number_of_a_file_precedes_its_progress() {
+        let updates = output(|line| {
+            line.count = "File 2 of 3. ".into();
+            line.update(DELAY);
+        });
+        assert_eq!(updates, format!("\rFile_2_of_3._Working:_1_s{}", erased(25)));
+        assert!(counting(&[4, 5]).eq(&[4, 5]));
     }
 
     #[test]

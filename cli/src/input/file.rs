@@ -55,8 +55,10 @@ pub(crate) fn bytes(path: &str, limit: u64) -> Result<Vec<u8>, Problem> {
     let mut bytes = Vec::new();
     let mut input = open(path)?.take(limit + 1);
     // The user may be typing, or the command before a pipe may be showing its own progress.
-    let read = progress::hidden(|| input.read_to_end(&mut bytes));
-    read.map_err(|why| unreadable(name(path), &why))?;
+    let may_wait = path == "-" || !Path::new(path).is_file();
+    let mut read = || input.read_to_end(&mut bytes);
+    let result = if may_wait { progress::hidden(read) } else { read() };
+    result.map_err(|why| unreadable(name(path), &why))?;
     Ok(bytes)
 }
 

@@ -89,7 +89,9 @@ fn empty_copy(path: &Path, old: Option<&File>) -> io::Result<NamedTempFile> {
     keep_links_and_owner(copy.as_file(), &old.metadata()?)?;
     #[cfg(any(target_os = "linux", target_os = "macos"))]
     keep_attributes(copy.as_file(), old).map_err(|why| {
-        io::Error::other(format!("its extended attributes cannot be kept, so work on a copy: {why}"))
+        io::Error::other(format!(
+            "its extended attributes cannot be kept, so work on a copy: {why}"
+        ))
     })?;
     copy.as_file().set_permissions(old.metadata()?.permissions())?;
     Ok(copy)

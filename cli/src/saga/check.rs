@@ -6,6 +6,8 @@ mod json;
 mod save;
 pub(super) mod several;
 
+use std::{fs, path::Path};
+
 use coordinator_engine::simulate::workflow_scenario;
 use coordinator_saga::{Checker, Document, Review, SarifLog, Settings, suggest_fixes};
 
@@ -169,14 +171,24 @@ fn sarif_log(outcomes: &[Outcome<'_>]) -> SarifLog {
     let mut log = SarifLog::default();
     for (path, outcome) in outcomes {
         match outcome {
-            Ok(checked) => log.add_review(path, &checked.source.text, &checked.review),
+            Ok(checked) => log.add_review(&resolved(path), &checked.source.text, &checked.review),
             Err(Failure::Invalid { file, text, error }) => {
-                log.add_error(file, text.as_deref(), error);
+                log.add_error(&resolved(file), text.as_deref(), error);
             }
-            Err(failure) => log.add_error(path, None, &failure.error()),
+            Err(failure) => log.add_error(&resolved(path), None, &failure.error()),
         }
     }
     log
+}
+
+/// Follows the symbolic links of a relative path, since GitHub shows no result for a link. A link
+/// that leads out of the current folder stays, because its target may not be in the repository.
+fn resolved(path: &str) -> String {
+    let inside = || {
+        let (file, folder) = (fs::canonicalize(path).ok()?, fs::canonicalize(".").ok()?);
+        Some(file.strip_prefix(folder).ok()?.to_str()?.to_owned())
+    };
+    Path::new(path).is_relative().then(inside).flatten().unwrap_or_else(|| path.into())
 }
 
 pub(super) fn verdict_of((_, outcome): &Outcome<'_>) -> CheckVerdict {

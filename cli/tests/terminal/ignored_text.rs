@@ -114,3 +114,13 @@ fn the_companion_files_of_macos_are_skipped() {
     let (both, alone) = (run_among(&files, "check ."), run_among(&files[..1], "check ."));
     assert_eq!((both.status, both.out, both.err), (alone.status, alone.out, String::new()));
 }
+
+#[test]
+fn an_error_names_the_comment_or_the_colour_code_before_a_header() {
+    let json = "// A run\n{ \"coordinator\": 1, \"protocol\": \"2pc\" }";
+    say_with(&["run", "-"], json).is_refused_with(&["cannot have a comment"]);
+
+    let coloured = command("lab new 2pc").out.replace("lab 1", "\u{1b}[32mlab 1\u{1b}[0m");
+    let err = run_among(&[("a.lab", &coloured)], "lab run a.lab").exits(2).err;
+    assert!(err.contains("U+001B") && !err.contains("must begin"), "{err}");
+}

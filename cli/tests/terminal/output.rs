@@ -133,7 +133,10 @@ mod linux {
     fn an_export_replaces_a_writable_file_in_a_read_only_folder() {
         let folder = tempfile::tempdir().unwrap();
         let script = "echo old > a; chmod a-w .; \"$0\" export x1 --format mermaid --output a; chmod u+w .; cat a";
-        assert_eq!(shell(folder.path(), script).out, say(&["export", "x1", "--format=mermaid"]).out);
+        assert_eq!(
+            shell(folder.path(), script).out,
+            say(&["export", "x1", "--format=mermaid"]).out
+        );
     }
 
     #[test]

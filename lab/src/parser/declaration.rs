@@ -39,6 +39,16 @@ impl<'a> Parser<'a> {
     fn version(&mut self) {
         let span = self.peek().span;
         self.begin_item();
+        if let Some(control) = self.peek().text.chars().next().filter(|it| it.is_control()) {
+            let message = format!(
+                "The character U+{:04X} can only be in quotes or a comment. Delete it, and any colour code that it starts.",
+                u32::from(control)
+            );
+            self.errors.push(Diagnostic::error(span, message));
+            self.place = self.tokens.len() - 1;
+            self.whole = false;
+            return;
+        }
         if !self.eat("lab") {
             let message = "A program must begin with the language version: `lab 1`.";
             let fix = Fix { span: Span { end: span.start, ..span }, text: "lab 1\n".into() };

@@ -23,8 +23,9 @@ impl<'a> File<'a> {
     pub(super) fn region(&self, line: u32, column: u32, name: &str) -> Value {
         let line = line.max(1) as usize;
         if self.lines.is_empty() {
-            // SARIF takes a missing `endColumn` for the end of the line.
-            return json!({ "startLine": line, "startColumn": column.max(1), "endLine": line });
+            // GitHub requires `endColumn`, although SARIF does not.
+            let start = u64::from(column.max(1));
+            return json!({ "startLine": line, "startColumn": start, "endLine": line, "endColumn": start + 1 });
         }
 
         // An error at the end of the file may lie after its last line.

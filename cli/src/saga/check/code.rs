@@ -67,7 +67,7 @@ pub(super) fn check(args: &args::Check, base: &BaseUrl) -> Result<Answer, Proble
         json::one(&review, verdict)
     } else if args.flags.sarif {
         let mut log = SarifLog::default();
-        log.add_review(file, &source, &review);
+        log.add_review(&super::resolved(file), &source, &review);
         log.finish()
     } else {
         Text::of_code(file, &source).verbose(args.flags.verbose).with_verdict(&review, verdict)

@@ -3,11 +3,14 @@
 use coordinator_saga::{Format, Machine, Model, Question, TaskRole, without_rollback};
 use serde::Serialize;
 
-use super::{Checked, MEMORY_ADVICE, Outcome, Pending, json, sarif_log, text, verdict_of};
+use super::{
+    Checked, MEMORY_ADVICE, Outcome, Pending, json, resolved, sarif_log, text, verdict_of,
+};
 use crate::{
     answer::{Answer, Problem, note, print, tell},
     args::{check::Checker, saga as args},
     base_url::BaseUrl,
+    progress,
     saga::{
         files::Found,
         problem,
@@ -50,7 +53,7 @@ pub(crate) fn check(
     let mut outcomes = Vec::new();
     let mut skipped = Vec::new();
     let mut slow = Vec::new();
-    for file in found {
+    for file in progress::counting(found) {
         match open(file, args, &mut skipped) {
             Ok(pending) if pending.is_empty() => {}
             Ok(mut pending) => {
@@ -102,7 +105,7 @@ pub(crate) fn entries(
     base: &BaseUrl,
 ) -> Result<Vec<Entry>, Problem> {
     let mut entries = Vec::new();
-    for file in found {
+    for file in progress::counting(found) {
         match open(file, args, &mut Vec::new()) {
             Ok(pending) if pending.is_empty() => {}
             Ok(pending) => {
@@ -240,7 +243,7 @@ fn answer(
 
         let mut log = sarif_log(outcomes);
         for (path, sentence) in skipped_files.sentences() {
-            log.add_skipped_file(path, &sentence);
+            log.add_skipped_file(&resolved(path), &sentence);
         }
         log.finish()
     } else {

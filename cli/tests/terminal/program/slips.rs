@@ -114,6 +114,31 @@ fn a_misspelt_name_in_a_comparison_is_marked_and_gets_a_suggestion() {
 }
 
 #[test]
+fn a_state_in_place_of_a_message_or_the_reverse_gets_a_suggestion() {
+    let (python, javascript) = (Language::Python, Language::JavaScript);
+    for (language, old, wrong, right) in [
+        (python, "kind == \"PRE-COMMIT\" and self.state", "PRECOMMIT", "PRE-COMMIT"),
+        (python, "\"ACK\" and self.state == \"PRECOMMIT\"", "PRE-COMMIT", "PRECOMMIT"),
+        (python, "in (\"INITIAL\", \"READY\", \"PRECOMMITTED\")", "PRECOMMIT", "PRECOMMITTED"),
+        (javascript, "=== 'PRE-COMMIT' && this.state", "PRECOMMIT", "PRE-COMMIT"),
+    ] {
+        let (rule, line) = broken_rule(language, 3, (old, &old.replace(right, wrong)));
+        let what = rule["what"].as_str().unwrap();
+        assert!(what.contains(&format!("Line {line} tests for `{wrong}`")), "{what}");
+        assert!(what.contains(&format!("mean `{right}`?")), "{what}");
+    }
+}
+
+#[test]
+fn a_commit_after_the_first_acknowledgement_names_those_that_are_missing() {
+    let condition = "\"ACK\" and self.state == \"PRECOMMIT\":";
+    let early = format!("{condition}\n            self.decide(\"COMMIT\")\n        elif False:");
+    let (rule, _) = broken_rule(Language::Python, 3, (condition, &early));
+    let what = rule["what"].as_str().unwrap();
+    assert!(what.contains("COMMIT, because p2") && what.contains("not acknowledged yet"), "{what}");
+}
+
+#[test]
 fn a_harmless_string_that_resembles_a_typo_neither_fails_a_solution_nor_gets_a_suggestion() {
     let answer = Task::numbered(1).unwrap().answer(Language::Python);
     let unused = ("elif kind == \"NO\" and", "elif kind not in (\"ACKS\",) and kind == \"NO\" and");
