@@ -264,6 +264,29 @@ suite('the download of Python', (test) => {
     assert.deepEqual([names.includes(older), names.includes(otherSite)], [false, true]);
   });
 
+  test('Python is refused on the versions of iOS and iPadOS that it would crash', async ({ page, url }) => {
+    const mac = (version) => `Mozilla/5.0 (Macintosh; Intel Mac OS X 10_15_7) Version/${version} Safari/605.1.15`;
+    const phone = (version) => `Mozilla/5.0 (iPhone; CPU iPhone OS ${version} like Mac OS X) Mobile/15E148`;
+    await page.route('**/lab.html', (route) => route.fulfill({ contentType: 'text/html', body: '' }));
+    for (const [userAgent, maxTouchPoints, isRefused] of [
+      [phone('18_0'), 5, true],
+      [phone('18_3_2'), 5, true],
+      ['Mozilla/5.0 (iPad; CPU OS 18_5 like Mac OS X) Mobile/15E148', 5, true],
+      [mac('18.5'), 5, true],
+      [mac('18.5'), 0, false],
+      [phone('17_5'), 5, false],
+      [phone('18_6'), 5, false],
+    ]) {
+      await page.goto(`${url}lab.html`);
+      await page.evaluate((properties) => void Object.defineProperties(navigator, properties), {
+        userAgent: { value: userAgent },
+        maxTouchPoints: { value: maxTouchPoints },
+      });
+      if (isRefused) await assert.rejects(status(page), /Choose JavaScript/, userAgent);
+      else assert.equal((await status(page)).cached, false, userAgent);
+    }
+  });
+
   test('the Python download bypasses the HTTP cache for its manifest, and keeps other cached versions if it fails', async ({
     page,
     url,

@@ -13,11 +13,27 @@ const PREFIX = `coordinator-python ${urlOf('..')} `;
 /** The files that the browser refused to cache, as in a private window or on a full disk. They last as long as the tab. */
 const uncached = /** @type {Map<string, Response>} */ (new Map());
 
-/** Bypasses the browser's cache, whose copy may name a folder that a deployment has removed. */
-const manifest = once(
-  /** @returns {Promise<Manifest>} */ () =>
-    download('python.json', (response) => response.json(), { cache: 'no-cache' }),
-);
+/** Returns whether this is iOS or iPadOS 18.0 to 18.5, where Pyodide never loads or crashes the tab. */
+function isUnsupportedSystem() {
+  const { userAgent, maxTouchPoints } = navigator;
+  // An iPad may pose as a Mac, which has no touch screen. Safari then has the version of the system.
+  const posesAsMac = userAgent.includes('Macintosh') && maxTouchPoints > 1;
+  return (posesAsMac ? /Version\/18\.[0-5]\b/ : /CPU (iPhone )?OS 18_[0-5]\D/).test(userAgent);
+}
+
+/**
+ * Returns the list of Python's files, which every use of Python needs first.
+ * @type {() => Promise<Manifest>}
+ */
+const manifest = once(async () => {
+  if (isUnsupportedSystem()) {
+    throw new RunError(
+      'Python crashes the browser on iOS and iPadOS 18.0 to 18.5. Choose JavaScript, or update the system.',
+    );
+  }
+  // The browser's cached copy may name a folder that a deployment has removed.
+  return download('python.json', (response) => response.json(), { cache: 'no-cache' });
+});
 
 /** @param {PythonFile[]} files */
 const sizeOf = (files) => files.reduce((sum, { bytes }) => sum + bytes, 0);
