@@ -179,9 +179,22 @@ describe('the worker', () => {
     assert.equal(JSON.parse((await downloadAs(page, JSON_FILE)).text).coordinator, 1);
   });
 
+  test('a reload after a deployment does not start the cached worker of the earlier build', async (t) => {
+    // Intercepting a request would turn the browser's cache off, so the page's build is changed in place.
+    const { page, url, paths } = await visit(t, { maxAge: 600 });
+    for (const build of ['first', 'second']) {
+      await (build === 'first' ? page.goto(`${url}#/play/2pc-commit`) : page.reload());
+      await button(page, 'Crash map').waitFor();
+      await page.locator('meta[name=coordinator-build]').evaluate((tag, it) => tag.setAttribute('content', it), build);
+      paths.length = 0;
+      await downloadAs(page, JSON_FILE);
+      assert.ok(paths.includes(`${BASE}file_worker_loader.js`), build);
+    }
+  });
+
   test('the worker starts even if the host serves its WebAssembly module with the wrong media type', async (t) => {
     const { page, url, problems } = await visit(t);
-    await page.route('**/*worker_bg.wasm', async (route) =>
+    await page.route('**/*worker_bg.wasm*', async (route) =>
       route.fulfill({ response: await route.fetch(), contentType: 'text/plain' }),
     );
     await page.goto(`${url}#/play/2pc-commit`);

@@ -1,6 +1,6 @@
 // The page's end of one isolated worker. The worker runs the user's code, so nothing that it posts is trusted.
 import { RunError, endlessLoop, endlessRecording, reported, unreadable } from './errors.js';
-import { once, searchModule, urlOf, workerScript } from './files.js';
+import { currentUrlOf, once, searchModule, workerScript } from './files.js';
 import { timeLimits } from './limits.js';
 import { pythonFiles } from './python-cache.js';
 
@@ -46,7 +46,7 @@ const cannotStart = () =>
 
 /** Loads the frame that starts workers, and returns its window. */
 const frameWindow = once(async () => {
-  const frame = Object.assign(document.createElement('iframe'), { src: urlOf('runner.html'), hidden: true });
+  const frame = Object.assign(document.createElement('iframe'), { src: currentUrlOf('runner.html'), hidden: true });
   await new Promise((resolve) => {
     frame.onload = resolve;
     // The application owns the body, and moving a frame would end its workers.

@@ -19,6 +19,13 @@ export function once(load) {
 /** @param {string} path */
 export const urlOf = (path) => new URL(path, import.meta.url).href;
 
+/**
+ * Adds the page's build, which is the query of this module's URL, so that no cached file of another build is used.
+ * Python's files have their version in the name of their folder.
+ * @param {string} path
+ */
+export const currentUrlOf = (path) => urlOf(path) + (path.includes('/') ? '' : new URL(import.meta.url).search);
+
 /** @param {string} path */
 export const downloadFailed = (path) =>
   new RunError(`Could not download runner/${path}. Check your connection and try again, or reload the page.`);
@@ -32,7 +39,7 @@ export const downloadFailed = (path) =>
  */
 export async function download(path, read, options) {
   try {
-    const response = await fetch(urlOf(path), options);
+    const response = await fetch(currentUrlOf(path), options);
     // Some hosts send their home page in place of a missing file.
     if (response.ok && !response.headers.get('content-type')?.startsWith('text/html')) return await read(response);
   } catch {

@@ -51,7 +51,7 @@ describe('cargo xtask serve', () => {
 
     const worker = play
       .context()
-      .waitForEvent('request', (request) => request.url().endsWith('/optimised_worker_bg.wasm'));
+      .waitForEvent('request', (request) => request.url().includes('/optimised_worker_bg.wasm?'));
     await play.evaluate(() => (location.hash = '#/check/2pc-commit'));
     await startSearch(play);
     await play.getByRole('heading', { name: 'A process can be blocked.' }).waitFor();

@@ -80,7 +80,8 @@ async fn designs_url() -> Option<String> {
 }
 
 async fn fetch(name: &str) -> Option<Response> {
-    let answer = JsFuture::from(web_sys::window()?.fetch_with_str(name)).await.ok()?;
+    let url = format!("{name}?{}", super::page::worker_build());
+    let answer = JsFuture::from(web_sys::window()?.fetch_with_str(&url)).await.ok()?;
     answer.dyn_into().ok().filter(Response::ok)
 }
 

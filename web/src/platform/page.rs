@@ -144,7 +144,14 @@ pub(crate) fn confirm_leaving() -> Option<EventListener> {
     ))
 }
 
-/// Returns the hash of this build's worker. Only the main page has it.
+/// Returns the hash of this build's workers and runner. In the URL of such a file, it keeps the
+/// browser from using a cached file of another build.
 pub(crate) fn worker_build() -> String {
-    root_attribute("data-worker").unwrap_or_default()
+    // The first view is prerendered natively, without a document.
+    if cfg!(not(target_arch = "wasm32")) {
+        return String::new();
+    }
+    let document = web_sys::window().and_then(|window| window.document());
+    let tag = document.and_then(|it| it.query_selector("meta[name=coordinator-build]").ok()?);
+    tag.and_then(|tag| tag.get_attribute("content")).unwrap_or_default()
 }

@@ -211,7 +211,8 @@ pub(crate) async fn download_python(on_progress: Callback<(u32, u32)>) -> Result
 async fn call(name: &str, arguments: &[JsValue]) -> Result<JsValue, Error> {
     // A relative URL would be resolved against the application's folder, not the page.
     let page = web_sys::window().map(|window| window.location().href()).transpose()?;
-    let url = Url::new_with_base(RUNNER, &page.unwrap_or_default())?.href();
+    let file = format!("{RUNNER}?{}", super::page::worker_build());
+    let url = Url::new_with_base(&file, &page.unwrap_or_default())?.href();
     let client = JsFuture::from(import(&url)).await.map_err(|_| {
         Error::new("Could not load the runner. Check your connection and reload the page.")
     })?;

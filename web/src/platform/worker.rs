@@ -141,7 +141,8 @@ fn start(kind: WorkerKind, requests: &Weak<RefCell<Requests>>) -> Option<Connect
         WorkerKind::File => "file_worker_loader.js",
         WorkerKind::Saga => "saga_worker_loader.js",
     };
-    let url = format!("{}{script}?{}", page::root(), STARTED.fetch_add(1, Ordering::Relaxed));
+    let number = STARTED.fetch_add(1, Ordering::Relaxed);
+    let url = format!("{}{script}?{}-{number}", page::root(), page::worker_build());
     let options = WorkerOptions::new();
     options.set_type(WorkerType::Module);
     let worker = Worker::new_with_options(&url, &options).ok()?;

@@ -5,7 +5,7 @@ use std::process::Command;
 
 use anyhow::{Context, Result, ensure};
 
-use super::{hash, source};
+use super::{archive, hash, read, source};
 use crate::environment::Environment;
 use crate::native::Build;
 use crate::process::{output_of, run};
@@ -21,6 +21,7 @@ pub(super) const PRERENDERER: &str = "coordinator-prerender";
 /// The parts of the pages that depend on the kind of build. All fields are HTML.
 pub(super) struct Pages<'a> {
     pub(super) template: &'a str,
+    /// The tags that start the head of every page.
     pub(super) policy: &'a str,
     pub(super) stylesheet: &'a str,
     /// The tag that loads the code editor.
@@ -34,25 +35,28 @@ pub(super) struct Pages<'a> {
 }
 
 impl Pages<'_> {
-    /// Writes every page into a folder that already holds the worker. `learn` runs `coordinator-site`.
+    /// Writes every page into a folder that already holds the other files. `learn` runs `coordinator-site`.
     pub(super) fn write(&self, folder: &Path, mut learn: Command) -> Result<()> {
-        self.write_application(folder, "worker_bg.wasm")?;
-        self.add_learn_arguments(&mut learn, folder)?;
+        // The archive changes with every commit, even if the site does not.
+        let mut files = read(folder)?;
+        files.remove(archive::NAME);
+        let policy = &format!("{}{}", self.policy, build(&hash(&files)));
+
+        let pages = Pages { policy, ..*self };
+        pages.write_application(folder)?;
+        pages.add_learn_arguments(&mut learn, folder)?;
         run(&mut learn)
     }
 
-    /// Writes the pages that use the template into a folder that already holds the file `worker`.
-    pub(super) fn write_application(&self, folder: &Path, worker: &str) -> Result<()> {
+    /// Writes the pages that use the template into a folder.
+    pub(super) fn write_application(&self, folder: &Path) -> Result<()> {
         let Self { template, policy, stylesheet, editor, start, index_head, index_body } = self;
         let write = |name: &str, attribute: &str, head: &str, body: &str| -> Result<()> {
             let page = fill(template, attribute, &format!("{policy}{head}"), body)?;
             Ok(fs::write(folder.join(format!("{name}.html")), page)?)
         };
-        // Saved search results are valid only for the worker that computed them.
-        let worker = hash(&fs::read(folder.join(worker))?);
         let icon = icon()?;
-        let attribute = format!(r#" data-worker="{worker}""#);
-        write("index", &attribute, &format!("{icon}{index_head}"), index_body)?;
+        write("index", "", &format!("{icon}{index_head}"), index_body)?;
         // Module scripts run in order, so the editor is defined before the Lab starts.
         for (name, scripts) in [("compare", ""), ("lab", editor)] {
             let head = format!("{icon}{stylesheet}{scripts}{}", start(name)?);
@@ -99,6 +103,12 @@ pub(super) fn styles() -> Result<String> {
 fn icon() -> Result<String> {
     let svg = source("web/offline/icon.svg")?.replace('"', "'").replace('#', "%23");
     Ok(format!("<link rel=\"icon\" href=\"data:image/svg+xml,{}\">\n", svg.replace('\n', "")))
+}
+
+/// Names the build of the workers and the runner. A page adds it to their URLs, because a reload revalidates only the
+/// page itself, and saved search results are valid only for it.
+pub(super) fn build(hash: &str) -> String {
+    format!("<meta name=\"coordinator-build\" content=\"{hash}\">\n")
 }
 
 pub(super) fn script(path: &str) -> String {

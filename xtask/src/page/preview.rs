@@ -150,7 +150,9 @@ impl Preview {
         };
         self.with_pages(|pages| {
             let index_head = &format!("{}{script}", pages.index_head);
-            Pages { index_head, index_body, ..*pages }.write_application(folder, &worker.file())
+            let build = html::build(&super::hash(&fs::read(folder.join(worker.file()))?));
+            let policy = &format!("{}{build}", pages.policy);
+            Pages { policy, index_head, index_body, ..*pages }.write_application(folder)
         })
     }
 

@@ -7,7 +7,7 @@ use anyhow::Result;
 
 use crate::environment::Environment;
 use crate::files::built;
-use crate::process::run_if_changed;
+use crate::process::{hash, run_if_changed};
 use crate::toolchain::WASM;
 
 /// The binaries of the workers. `Request::worker_kind` says which one answers a request.
@@ -51,10 +51,12 @@ pub(super) fn write_worker_loader(
     module: &Path,
     folder: &Path,
 ) -> Result<()> {
-    let bytes = fs::metadata(module)?.len();
+    // With the hash in the URL, these bindings never get a cached module of another build.
+    let content = fs::read(module)?;
+    let (version, bytes) = (hash(&content), content.len());
     let script = format!(
         "import init from './{name}.js';\n\
-         postMessage({{ module: '{name}_bg.wasm', bytes: {bytes} }});\n\
+         postMessage({{ module: '{name}_bg.wasm?{version}', bytes: {bytes} }});\n\
          const {{ data }} = await new Promise((resolve) => addEventListener('message', resolve, {{ once: true }}));\n\
          await init({{ module_or_path: data }});\n"
     );

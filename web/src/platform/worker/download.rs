@@ -33,11 +33,11 @@ extern "C" {
 }
 
 thread_local! {
-    /// The latest download of each URL, unless it has failed, and the promise of its module.
+    /// The latest download of each path, unless it has failed, and the promise of its module.
     static LATEST: RefCell<Vec<(ModuleFile, Promise)>> = const { RefCell::new(Vec::new()) };
 }
 
-/// The file of a module. A script from another build names another one.
+/// The file of a module. Its URL has a hash, so a script from another build names another one.
 #[derive(Clone, PartialEq)]
 pub(super) struct ModuleFile {
     /// The URL, relative to the site root.
@@ -63,7 +63,7 @@ impl ModuleFile {
 
         let module = future_to_promise(self.clone().download());
         LATEST.with_borrow_mut(|latest| {
-            latest.retain(|(file, _)| file.name != self.name);
+            latest.retain(|(file, _)| file.name.split('?').next() != self.name.split('?').next());
             latest.push((self.clone(), module.clone()));
         });
 
