@@ -195,7 +195,7 @@ fn a_saga_defect_names_the_choice_branch_taken_without_claiming_to_depend_on_it(
 
 #[test]
 fn the_step_and_compensation_failure_flags_set_the_bounds_of_saga_check() {
-    assert_has(&saga("check", "--step-failures 0", ORDER).exits(0).out, &["No forward task fails"]);
+    assert_has(&saga("check", "--step-failures 0", ORDER).exits(3).out, &["no step may fail"]);
     saga("check", "--compensation-failures 3 --no-outage", &unwatched()).exits(0);
     saga("check", "--compensation-failures 4", &unwatched()).exits(1);
 }

@@ -182,3 +182,17 @@ fn an_omitted_handover_is_one_way_to_end_half_done() {
     assert_eq!((own.defects.len(), &*own.headline), (2, "This saga can end half done in 1 way"));
     assert_eq!(receive(&model, &attachment, attachment.settings()).headline, own.headline);
 }
+
+#[test]
+fn a_check_in_which_no_step_fails_is_inconclusive_and_so_is_its_link() {
+    let mut calm = Settings::default();
+    calm.bounds.steps = 0;
+    for source in TEMPLATES.iter().map(|it| it.source) {
+        let own = Checker::new(source, &Assumptions::default(), calm).unwrap().finish();
+        let (_, model, attachment) = share(source, &Assumptions::default());
+        for review in [&own.machines[0], &receive(&model, &attachment, calm)] {
+            assert_eq!(review.verdict, Verdict::Inconclusive, "{source}");
+            assert_eq!(review.headline, "This check lets no step fail", "{source}");
+        }
+    }
+}

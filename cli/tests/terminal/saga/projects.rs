@@ -75,7 +75,7 @@ fn a_slow_file_is_checked_after_the_others_are_reported() {
     );
     let folder = folder("slow", &[("a.yaml", &slow), ("b.yaml", ORDER)]);
     let heard = saga_in(&folder, "check . --memory 32 --step-failures 0");
-    assert_has(&heard.err, &["Checked 1 file: 1 passed. Now checking `a.yaml`"]);
+    assert_has(&heard.err, &["Checked 1 file: 1 inconclusive. Now checking `a.yaml`"]);
     assert!(heard.out.starts_with("b.yaml:"), "{}", heard.out);
     assert_has(&heard.out, &["Checked 2 files", "a.yaml:1"]);
 }

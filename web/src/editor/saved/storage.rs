@@ -123,14 +123,14 @@ mod memory {
 
     use super::{Key, RefCell, Storage, Values};
 
-    /// A storage for native tests, with a quota and a clock that advances whenever it is read.
+    /// A storage for native tests, with a quota. All of them share a clock, which advances whenever
+    /// it is read.
     #[derive(Debug, Default)]
     pub(crate) struct Memory {
         pub(crate) values: RefCell<Values>,
         /// The maximum total length of the values.
         pub(crate) quota: Cell<Option<usize>>,
         pub(crate) has_unsaved: Cell<bool>,
-        time: Cell<f64>,
     }
 
     impl Memory {
@@ -167,7 +167,8 @@ mod memory {
         }
 
         fn now(&self) -> f64 {
-            self.time.replace(self.time.get() + 1.0)
+            thread_local!(static TIME: Cell<f64> = const { Cell::new(1e12) });
+            TIME.replace(TIME.get() + 1.0)
         }
 
         fn set_unsaved(&self, has_unsaved: bool) {

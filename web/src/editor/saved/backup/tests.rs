@@ -160,17 +160,99 @@ fn an_unedited_starter_is_no_work_on_either_side() {
         for (own, theirs, documents) in [("mine", "starter", 0), ("starter", "mine", 1)] {
             let (from, to) = (Memory::new(), Memory::new());
             SavedDocument::open(to, location.clone()).set(own.into());
-            from.now();
             SavedDocument::open(from, location.clone()).set(theirs.into());
 
             let mut backup = Backup::parse(&export(from.values())).unwrap();
             assert!(backup.locations().contains(&location));
-            backup.starters = vec![(location.clone(), "starter".into())];
+            backup.starters = vec![(location.clone(), "starter".to_owned().into())];
             let merged = backup.merge(&to.values(), 0.0).unwrap();
             assert!(to.write_all(&merged.entries));
             assert_eq!(texts(to, &location), ["mine"]);
             assert_eq!((merged.documents, merged.conflicts), (documents, 0));
         }
+    }
+}
+
+/// Saves a source in a new storage, later than any before it.
+fn written(location: &Location, source: &str) -> &'static Memory {
+    let storage = Memory::new();
+    let text = location.with_source(&location.starter(), source.into());
+    SavedDocument::open(storage, location.clone()).set(text);
+    storage
+}
+
+/// Imports the work of `from` into a copy of `to`, and returns the sources of the document.
+fn merged_sources(to: &Memory, from: &Memory, location: &Location) -> Vec<String> {
+    let copy = Memory::new();
+    copy.values.replace(to.values());
+    let mut backup = Backup::parse(&export(from.values())).unwrap();
+    backup.starters = vec![(location.clone(), "the starter".to_owned().into())];
+    assert!(copy.write_all(&backup.merge(&copy.values(), 0.0).unwrap().entries));
+
+    let source = |text: String| location.source(&text.into()).to_string();
+    texts(copy, location).into_iter().map(source).collect()
+}
+
+#[test]
+fn the_later_edit_opens_in_both_directions() {
+    for location in locations() {
+        let [old, new] = ["old", "new"].map(|source| written(&location, source));
+        for (to, from) in [(old, new), (new, old)] {
+            assert_eq!(merged_sources(to, from, &location), ["new", "old"], "{location:?}");
+        }
+    }
+}
+
+#[test]
+fn work_beats_a_later_starter_that_differs_in_white_space() {
+    for location in locations() {
+        let starter = match location {
+            Location::Saga => crate::editor::saved::examples().next().unwrap().source.into(),
+            Location::Lab | Location::Design(_) => location.starter(),
+            Location::Stage(_) | Location::Program(_) => "the starter".into(),
+        };
+        let work = written(&location, "work");
+        for source in [starter.to_string(), starter.replacen('e', "e ", 1) + "\n"] {
+            let later = written(&location, &source);
+            for (to, from) in [(work, later), (later, work)] {
+                assert_eq!(merged_sources(to, from, &location)[0], "work", "{location:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_passing_solution_beats_a_later_one_that_has_not_passed() {
+    for location in [Location::Stage("one".into()), TASK] {
+        let (passing, edited) = (written(&location, "passing"), written(&location, "first"));
+        SavedDocument::open(passing, location.clone()).pass("passing");
+        let mut document = SavedDocument::open(edited, location.clone());
+        document.pass("first");
+        document.edit("unchecked", 0.0);
+
+        for later in [edited, written(&location, "failing")] {
+            for (to, from) in [(passing, later), (later, passing)] {
+                assert_eq!(merged_sources(to, from, &location)[0], "passing", "{location:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn the_open_text_stays_if_either_time_is_unknown() {
+    for location in locations() {
+        let (undated, dated) = (Memory::new(), written(&location, "dated"));
+        let text = location.with_source(&location.starter(), "undated".into());
+        let value = match location {
+            Location::Program(_) => {
+                json!({"source": *text, "passed": false, "edited": 0}).to_string()
+            }
+            _ => text.to_string(),
+        };
+        undated.write(&location.key(), Some(&value));
+
+        assert_eq!(merged_sources(undated, dated, &location), ["undated", "dated"]);
+        assert_eq!(merged_sources(dated, undated, &location), ["dated", "undated"]);
     }
 }
 

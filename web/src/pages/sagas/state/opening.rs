@@ -196,6 +196,62 @@ mod tests {
         assert_eq!(state.draft.assumptions, mine.assumptions);
     }
 
+    const FIRST: &str = "version: 1\nsteps:\n  Reserve: { compensation: Release }\n";
+    const SECOND: &str = "version: 1\nsteps:\n  Pay: { compensation: Refund }\n";
+
+    /// Opens a saga that has a name, an answer and a bound of its own.
+    fn with_choices(storage: &'static Memory) -> State {
+        let (mut state, mut settings) = (State::load(storage), Settings::default());
+        settings.bounds.steps = 0;
+        let draft = Draft { assumptions: "# Yes".into(), ..Draft::new("template.yaml", FIRST) };
+        state.update(Action::Replace(draft));
+        state.update(Action::Configure(settings));
+        state
+    }
+
+    #[test]
+    fn another_saga_inherits_neither_answers_nor_bounds_in_any_tab() {
+        let definition = Some(Draft::new("template.yaml", SECOND));
+        let file = Action::OpenFiles { definition, assumptions: None };
+        let typed = |text: &str| Action::Type(text.into());
+        for (actions, name) in [
+            (vec![Action::Paste(SECOND.into())], "saga.yaml"),
+            (vec![Action::Replace(Draft::new("b.yaml", SECOND))], "b.yaml"),
+            (vec![file.clone()], "template.yaml"),
+            (vec![typed(""), file], "template.yaml"),
+            (vec![typed(""), typed(SECOND)], "saga.yaml"),
+            (vec![typed("v"), typed(SECOND)], "saga.yaml"),
+        ] {
+            let storage = Memory::new();
+            let (mut state, mut idle) = (with_choices(storage), State::load(storage));
+            for action in actions.clone() {
+                state.update(action);
+            }
+            idle.update(Command::Refresh.into());
+
+            for tab in [state, idle, State::load(storage)] {
+                let expected = (Draft::new(name, SECOND), Settings::default());
+                assert_eq!((tab.draft, tab.settings), expected, "{actions:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn an_edit_keeps_the_choices_and_an_undone_deletion_restores_the_answers() {
+        let mut state = with_choices(Memory::new());
+        let (draft, settings) = (state.draft.clone(), state.settings);
+        for source in [SECOND, FIRST] {
+            state.update(Action::Type(source.into()));
+        }
+        state.update(Action::Paste(FIRST.into()));
+        assert_eq!((&state.draft, state.settings), (&draft, settings));
+
+        for source in ["", FIRST] {
+            state.update(Action::Type(source.into()));
+        }
+        assert_eq!(state.draft, draft);
+    }
+
     impl Editor for State {
         const LOCATION: Location = Location::Saga;
 

@@ -68,8 +68,8 @@ fn opened(source: &str) -> State {
 
 fn with_defects(storage: &'static Memory) -> State {
     let mut state = State::load(storage);
-    state.update(Action::Configure(without_outage(2)));
-    perform(&mut state, Action::Replace(Draft::unnamed(FRAGILE)));
+    state.update(Action::Replace(Draft::unnamed(FRAGILE)));
+    perform(&mut state, Action::Configure(without_outage(2)));
     state
 }
 
@@ -124,6 +124,7 @@ fn a_fix_can_be_undone_and_applies_only_to_its_own_source() {
     let mut edited = state.clone();
     perform(&mut state, Action::ApplyFix(0));
     assert_eq!(verdict(&state), Verdict::Passed);
+    assert_eq!(Draft::from_text(&state.saved.versions.all()[0].text), edited.draft);
     let mut typed = state.clone();
     state.update(Action::UndoFix);
     assert_eq!(&*state.draft.source, source);
