@@ -57,6 +57,7 @@ suite('saga definitions in the Lab', (test) => {
     await button(page, 'What was checked').click();
     await page.getByLabel('Failing steps').selectOption('0');
     await findings(page).getByText('No forward task fails').waitFor();
+    await verdict(page, 'This check lets no step fail');
     assert.deepEqual(
       requests.filter((it) => !it.startsWith('GET ') || /Book|trip/.test(it)),
       [],

@@ -107,7 +107,7 @@ fn assess(
     review.omits_handover = format == Format::Saga && !pass.hands_over;
     decisions.add_caveats(&mut review);
     decisions.warn_of_unused(&mut review);
-    judge(importer, &review, workflow, &outcomes, decisions, pass).write(&mut review);
+    judge(importer, &review, workflow, &outcomes, decisions, settings, pass).write(&mut review);
     review
 }
 
@@ -160,6 +160,7 @@ fn judge<'a>(
     workflow: &Workflow,
     outcomes: &[Outcome<'_>],
     decisions: &'a Decisions,
+    settings: Settings,
     pass: Pass<'a>,
 ) -> Conclusion<'a> {
     let defects = review.defects.len();
@@ -177,6 +178,8 @@ fn judge<'a>(
         undecided(Undecided::SomeSound)
     } else if let Some(claim) = &decisions.contradiction {
         Conclusion::Contradicted { claim }
+    } else if settings.bounds.steps == 0 {
+        Conclusion::WithoutFailures
     } else {
         Conclusion::Passed { pass, accepted }
     }

@@ -184,15 +184,20 @@ fn an_omitted_handover_is_one_way_to_end_half_done() {
 }
 
 #[test]
-fn a_check_in_which_no_step_fails_is_inconclusive_and_so_is_its_link() {
+fn a_check_in_which_no_step_fails_never_passes_and_neither_does_its_link() {
     let mut calm = Settings::default();
     calm.bounds.steps = 0;
-    for source in TEMPLATES.iter().map(|it| it.source) {
+    for (id, source) in TEMPLATES.iter().map(|it| (it.id, it.source)) {
         let own = Checker::new(source, &Assumptions::default(), calm).unwrap().finish();
         let (_, model, attachment) = share(source, &Assumptions::default());
         for review in [&own.machines[0], &receive(&model, &attachment, calm)] {
-            assert_eq!(review.verdict, Verdict::Inconclusive, "{source}");
-            assert_eq!(review.headline, "This check lets no step fail", "{source}");
+            // A cancellation shows a defect without a failing step.
+            if id == "cancellation" {
+                assert_eq!(review.verdict, Verdict::Defects, "{source}");
+            } else {
+                assert_eq!(review.verdict, Verdict::Inconclusive, "{source}");
+                assert_eq!(review.headline, "This check lets no step fail", "{source}");
+            }
         }
     }
 }

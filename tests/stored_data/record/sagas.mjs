@@ -45,14 +45,6 @@ async function accept(reason, headline = 'This saga has 1 accepted defect') {
 /** Shares an accepted defect of a definition, and leaves that definition open. */
 export async function acceptances() {
   await open(SAGA);
-  await button(page, 'What was checked').click();
-  // The settings that `saga` leaves would find further defects.
-  await page.getByLabel('Failing compensations').selectOption('1');
-  await page.getByLabel(/^Strict/).uncheck();
-  await page.getByLabel(/^Outage/).check();
-  await page.waitForFunction(() => !/"(strict|outage)"/.test(localStorage.getItem('coordinator-saga') ?? ''));
-
-  await open(SAGA);
   await pick(page, fixture('sagas/invoice.asl.json'));
   await showsSource(page, read('sagas/invoice.asl.json'));
   await page.locator('.is-stale').first().waitFor({ state: 'detached' });

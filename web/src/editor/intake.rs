@@ -293,6 +293,12 @@ impl Receiver {
         }
 
         let is_whole = !is_drop && code_editor::is_all_selected();
+        // A saga's name, answers and bounds must not pass to the one that is pasted over it.
+        if is_whole && self.home == Some(Destination::Saga) {
+            self.open("", text);
+            return true;
+        }
+
         let extent = if is_whole { Extent::Whole } else { Extent::Fragment };
         let Some(clean) = self.admit("", text, extent) else { return true };
         if is_whole {

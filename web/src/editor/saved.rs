@@ -343,6 +343,7 @@ impl SavedDocument {
         if self.text == self.base && stored.text.is_some() && stored.text != self.base {
             self.base.clone_from(&stored.text);
             self.show(stored.text.clone());
+            self.metadata.settings = stored.metadata.settings;
         }
 
         self.metadata = self.metadata.merged(stored.metadata);

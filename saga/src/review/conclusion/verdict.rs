@@ -28,6 +28,8 @@ pub(crate) enum Conclusion<'a> {
     OneReading { questions: usize },
     /// The answer to this claim contradicts the definition.
     Contradicted { claim: &'a str },
+    /// No defect is certain, but the bounds let no step fail, so no rollback was tried.
+    WithoutFailures,
     /// No defect is certain, but a caveat, a caution or an outage is not settled.
     Open(Open),
     /// The saga passes if the answer to each of these questions is yes.
@@ -104,6 +106,7 @@ impl Conclusion<'_> {
             | Self::OneReading { .. }
             | Self::Unconfirmed { .. }
             | Self::Denied { .. }
+            | Self::WithoutFailures
             | Self::Contradicted { .. } => Verdict::Inconclusive,
             Self::Passed { .. } => Verdict::Passed,
         }
@@ -159,6 +162,11 @@ impl Conclusion<'_> {
                     format!("This saga can end half done in {}", count(*ways, "way")),
                 )
             }
+            Self::WithoutFailures => (
+                "no step may fail, so no rollback was checked. Allow at least 1 failing step"
+                    .into(),
+                "This check lets no step fail".into(),
+            ),
             Self::Open(open) => open.describe(),
             Self::Passed { pass, accepted } => pass.describe(*accepted),
         };

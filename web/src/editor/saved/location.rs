@@ -48,7 +48,7 @@ pub(crate) enum Location {
 pub(crate) struct Metadata {
     /// Whether a program has passed its task.
     pub(crate) passed: bool,
-    /// The settings that the user has chosen for sagas.
+    /// The settings that the user has chosen for the open saga.
     pub(crate) settings: Option<Settings>,
     /// The time of the last edit, in milliseconds since the Unix epoch.
     pub(super) edited: f64,

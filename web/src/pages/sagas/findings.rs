@@ -16,6 +16,7 @@ use super::{
 };
 use crate::{
     editor::{python::Python, saved::Draft},
+    platform::focus,
     run::model::labels,
     widgets::controls::field::SelectField,
 };
@@ -71,6 +72,15 @@ impl FindingsProps {
 pub(super) fn Findings(props: &FindingsProps) -> Html {
     let FindingsProps { check, dispatch, on_stop, .. } = props;
     let machine = check.machine().filter(|it| !it.is_pending);
+
+    // The pane may still be scrolled to the card of an earlier result.
+    let asked = check.current().and_then(|it| it.review.questions.first());
+    use_effect_with((asked.map(|it| it.claim.clone()), props.detail), |(claim, _)| {
+        if claim.is_some() {
+            focus::show_first(".saga-question");
+        }
+    });
+
     html! {
         <section class="saga-findings" aria-label="Findings" tabindex="0">
             { machines(check, dispatch) }
@@ -224,6 +234,10 @@ fn summary(props: &FindingsProps, machine: &Machine) -> Html {
         }
         // The summary repeats the first gap.
         Verdict::Inconclusive if !machine.review.gaps.is_empty() => html! {},
+        Verdict::Inconclusive if props.settings.bounds.steps == 0 => {
+            let scope = Action::ShowDetail(Some(Detail::Scope));
+            message("", &review.summary, &props.button("Change the bounds", "", scope))
+        }
         Verdict::Inconclusive if machine.review.questions.is_empty() => {
             message("", &review.summary, &props.button("Check again", "", Action::Retry))
         }
@@ -261,10 +275,6 @@ fn results(props: &FindingsProps, machine: &Machine) -> Html {
     let is_secondary = has_findings || !questions.is_empty();
     let (above, below) = if is_secondary { (None, Some(caveats)) } else { (Some(caveats), None) };
 
-    // Without a defect, the cards are only notes, which a question precedes.
-    let asked = questions.first().map(|first| question(props, first, questions.len()));
-    let (first, last) = if machine.is_defect(0) { (None, asked) } else { (asked, None) };
-
     let table = machine.review.table.as_ref().filter(|table| !table.rows.is_empty());
     html! {
         <>
@@ -272,13 +282,12 @@ fn results(props: &FindingsProps, machine: &Machine) -> Html {
             { repaired(props, has_findings) }
             { machine.review.table.as_ref().and_then(table::guessed_roles) }
             { summary(props, machine) }
+            { questions.first().map(|first| question(props, first, questions.len())) }
             { above }
-            { first }
             { table.map(|table| table::view(props, machine, table)) }
             if !cards.is_empty() {
                 <ol aria-label="Findings">{ for cards.iter().map(|findings| card(props, machine, findings)) }</ol>
             }
-            { last }
             { below }
             { crashed.and_then(|index| Some(crash(props, index, machine.findings().nth(index)?))) }
             { is_sound.then(|| details::outcomes(review)) }

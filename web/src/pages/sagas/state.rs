@@ -26,7 +26,7 @@ use crate::{
     editor::{
         frame::Command,
         python::Python,
-        saved::{BackupChange, Draft, Location, SavedDocument, Storage},
+        saved::{Draft, Location, SavedDocument, Storage},
     },
     platform::{runner::Owner, worker::Answer},
     routes,
@@ -81,8 +81,8 @@ pub(super) enum Offer {
     Undo(Draft),
     /// Restores the name and the source from before a fix. Any other edit withdraws this offer.
     UndoFix(Draft),
-    /// Discards the assumptions that were kept.
-    Reset,
+    /// Applies the assumptions of the replaced file, which had the same name.
+    Reuse(Rc<str>),
 }
 
 /// The state of the view.
@@ -324,13 +324,7 @@ impl State {
             Command::Show(_) => {}
             Command::Say(words) => (self.notice, self.offer) = (Some(words), None),
             Command::Hush => (self.notice, self.offer) = (None, None),
-            Command::Backups(change) => {
-                // A paste is about to replace the whole source.
-                if matches!(change, BackupChange::Keep) {
-                    self.draft_owner = Owner::unique();
-                }
-                self.saved.change_backups(&change);
-            }
+            Command::Backups(change) => self.saved.change_backups(&change),
             Command::Refresh => self.saved.refresh(),
         }
     }
@@ -344,6 +338,7 @@ impl State {
             let old = mem::replace(&mut self.draft, Draft::from_text(self.saved.text()));
             if old != self.draft && self.shared.is_none() {
                 self.draft_owner = Owner::unique();
+                self.settings = self.saved.metadata.settings.unwrap_or_default();
                 // The results hold the parsed assumptions, which the next change would write over
                 // another tab's.
                 if old.name != self.draft.name

@@ -128,7 +128,9 @@ pub(super) fn remedy(state: &Store) -> Option<Html> {
     let (name, action) = match state.offer.clone()? {
         Offer::Undo(draft) => ("Undo", Action::Replace(draft)),
         Offer::UndoFix(_) => ("Undo", Action::UndoFix),
-        Offer::Reset => ("Reset them", Action::ResetAssumptions),
+        Offer::Reuse(text) => {
+            ("Use its answers", Action::OpenFiles { definition: None, assumptions: Some(text) })
+        }
     };
     Some(html! { <button type="button" onclick={on(state, action)}>{ name }</button> })
 }

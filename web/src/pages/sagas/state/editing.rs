@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_saga::Acceptance;
+use coordinator_saga::{Acceptance, Settings};
 
 use super::{Offer, State};
 use crate::{
@@ -10,10 +10,33 @@ use crate::{
     pages::sagas::{check::Check, repair::Repair},
 };
 
+/// Returns whether a source is empty, or has only the character that was typed over it.
+fn is_cleared(source: &str) -> bool {
+    source.trim().chars().count() <= 1
+}
+
 impl State {
-    /// Applies an edit in the editor.
+    /// Applies an edit in the editor. Clearing the source ends its saga, and undoing that brings
+    /// back its name and its assumptions.
     pub(super) fn edit(&mut self, source: &str) {
-        self.set_source(self.draft.name_after(source), source);
+        let typed = Draft::unnamed(source);
+        let other = match [&*self.draft.source, source].map(is_cleared) {
+            [false, true] => Some(typed),
+            [true, false] if self.draft.assumptions.is_empty() => self.with_same_source(&typed),
+            _ => None,
+        };
+
+        if let Some(other) = other {
+            let front = self.front;
+            self.saved.metadata.settings = Some(Settings::default());
+            self.saved.edit(source, self.saved.now());
+            self.draft = Draft { source: source.into(), ..other };
+            self.saved.set(self.draft.to_text());
+            self.restart();
+            self.front = front;
+        } else {
+            self.set_source(self.draft.name_after(source), source);
+        }
         self.revise(true);
     }
 

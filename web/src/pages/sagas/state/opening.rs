@@ -58,10 +58,19 @@ impl State {
         self.replace_with(draft, draft.is_example());
     }
 
-    /// Opens a draft. If it replaces a definition of the user's, a notice offers to undo that.
-    /// `is_trusted` says that its source does not come from storage.
+    /// Opens a draft, with the default settings if it has another source. If it replaces a
+    /// definition of the user's, a notice offers to undo that. `is_trusted` says that its source
+    /// does not come from storage.
     fn replace_with(&mut self, draft: &Draft, is_trusted: bool) {
+        let settings = self.saved.metadata.settings;
+        if draft.source.trim() != self.draft.source.trim() {
+            self.saved.metadata.settings = Some(Settings::default());
+        }
         let has_backup = self.saved.replace(&draft.to_text(), self.saved.now());
+        if self.saved.has_refused {
+            self.saved.metadata.settings = settings;
+        }
+
         // Replacing a draft with itself is no edit, so another tab's text may have been adopted
         // instead.
         let previous = mem::replace(&mut self.draft, Draft::from_text(self.saved.text()));
@@ -96,7 +105,7 @@ impl State {
     }
 
     /// Returns the open draft or else the latest backup, if it has the source of `draft`.
-    fn with_same_source(&self, draft: &Draft) -> Option<Draft> {
+    pub(super) fn with_same_source(&self, draft: &Draft) -> Option<Draft> {
         let earlier = self.saved.versions.all().iter().map(|it| Draft::from_text(&it.text));
         iter::once(self.draft.clone())
             .chain(earlier)
@@ -109,19 +118,22 @@ impl State {
         let is_trusted = definition.is_some();
         let draft = definition.unwrap_or_else(|| open.clone());
 
-        // A new copy of the open file keeps its assumptions, and so does a file that follows them.
-        let is_own = draft.name == open.name || open.is_blank();
-        let keeps = assumptions.is_none() && is_own && !open.assumptions.is_empty();
-        let assumptions = if keeps { Some(open.assumptions.clone()) } else { assumptions };
-        let earlier = || self.with_same_source(&draft).map(|it| it.assumptions);
-        let assumptions = assumptions.or_else(earlier).unwrap_or_default();
+        // Assumptions may be opened before their definition.
+        let waiting = (open.is_blank() && !open.assumptions.is_empty()).then(|| open.clone());
+        let known = || waiting.or_else(|| self.with_same_source(&draft)).map(|it| it.assumptions);
+        let assumptions = assumptions.or_else(known);
 
+        // Only the user knows whether a file with the same name is a new copy of the same saga.
+        let is_namesake = assumptions.is_none() && draft.name == open.name;
+        let reusable = Some(open.assumptions.clone()).filter(|it| is_namesake && !it.is_empty());
+
+        let assumptions = assumptions.unwrap_or_default();
         self.replace_with(&Draft { assumptions, ..draft }, is_trusted);
         self.detail = detail;
-        if keeps && !self.saved.has_refused {
+        if let Some(text) = reusable.filter(|_| !self.saved.has_refused) {
             let replaced = self.notice.as_deref().unwrap_or_default();
-            let words = format!("{replaced} Kept your assumptions for this file name.");
-            (self.notice, self.offer) = (Some(words.trim_start().into()), Some(Offer::Reset));
+            let words = format!("{replaced} If this is the same saga, you can use its answers.");
+            (self.notice, self.offer) = (Some(words.trim_start().into()), Some(Offer::Reuse(text)));
         }
     }
 

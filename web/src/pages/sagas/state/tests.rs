@@ -306,7 +306,7 @@ fn replacing_a_definition_of_the_user_can_be_undone() {
 }
 
 #[test]
-fn kept_assumptions_are_announced_and_can_be_reset() {
+fn a_file_with_the_same_name_is_offered_the_assumptions_of_the_one_before() {
     let mut state = State::load(Memory::new());
     let open = |source, assumptions| Action::OpenFiles {
         definition: Some(Draft::new("a.json", source)),
@@ -315,10 +315,11 @@ fn kept_assumptions_are_announced_and_can_be_reset() {
     state.update(open("{}", Some("version: 1".into())));
     assert_eq!(state.offer, None);
     state.update(open("{ }", None));
-    assert!(state.notice.as_ref().unwrap().ends_with("Kept your assumptions for this file name."));
-    assert_eq!((&*state.draft.assumptions, &state.offer), ("version: 1", &Some(Offer::Reset)));
-    state.update(Action::ResetAssumptions);
-    assert_eq!((&*state.draft.assumptions, &state.notice), ("", &None));
+    assert!(state.notice.as_ref().unwrap().ends_with("you can use its answers."));
+    let offer = Some(Offer::Reuse("version: 1".into()));
+    assert_eq!((&*state.draft.assumptions, &state.offer), ("", &offer));
+    state.update(Action::OpenFiles { definition: None, assumptions: Some("version: 1".into()) });
+    assert_eq!((&*state.draft.source, &*state.draft.assumptions), ("{ }", "version: 1"));
 }
 
 #[test]
