@@ -103,7 +103,7 @@ impl Display for Kind {
             Self::SagaDefinition => f.write_str("a saga definition"),
             Self::Assumptions => f.write_str("a file of assumptions"),
             Self::Recording => f.write_str("a recording of a saga's code"),
-            Self::Progress => f.write_str("a file of course progress"),
+            Self::Progress => f.write_str("an export of work and progress"),
             Self::Program(language) => write!(f, "a protocol in {language}"),
             Self::SagaCode(language) => write!(f, "a saga in {language}"),
             Self::Code(language) => write!(f, "{language} code"),

@@ -352,20 +352,6 @@ impl Change {
         Self { before, after }
     }
 
-    /// Removes the programs that did not change. Undo does not need them, and they may fill the
-    /// browser's storage.
-    #[must_use]
-    pub fn compacted(mut self) -> Self {
-        self.before.solutions.retain(|name, solution| {
-            let is_changed = self.after.solutions.get(name) != Some(solution);
-            if !is_changed {
-                self.after.solutions.remove(name);
-            }
-            is_changed
-        });
-        self
-    }
-
     /// Returns the record from before the change, merged with any progress made since.
     pub fn undone(&self, now: &Record) -> Result<Record, RecordError> {
         let mut since = now.clone();

@@ -148,6 +148,32 @@ suite('the backup', (test) => {
   );
 
   test(
+    'the Lab imports an export, names what has changed, and undoes it',
+    async ({ page, url, browserContext }) => {
+      const other = await (await browserContext(STILL)).newPage();
+      for (const [user, text] of [
+        [page, '// older'],
+        [other, '// newer'],
+      ]) {
+        await visit(user, `${url}lab.html#/design`);
+        await setSource(user, text);
+      }
+      await button(other, 'Files').click();
+      const { text } = await download(other, other.getByRole('button', { name: /^Export all my work/ }));
+
+      await button(page, 'Files').click();
+      await page.getByLabel('Import my work').setInputFiles(file('backup.json', text));
+      const report = page.getByRole('alert').filter({ hasText: 'Opened the imported text of your design.' });
+      await showsSource(page, '// newer');
+      await button(report, 'Undo').click();
+      await showsSource(page, '// older');
+      await button(page, 'Files').click();
+      await page.getByRole('button', { name: /replaced by Undo.*\/\/ newer/ }).waitFor();
+    },
+    STILL,
+  );
+
+  test(
     'an imported answer and draft wait behind those of the user, until one is deleted',
     async ({ page, url, browserContext }) => {
       const other = await (await browserContext(STILL)).newPage();
@@ -263,9 +289,9 @@ suite('the backup', (test) => {
     async ({ page, open }) => {
       await open('lab.html#/lab/own');
       await setSource(page, '// mine');
-      await page.locator('input[type=file]').setInputFiles(file('a.lab', ''));
+      await page.getByLabel('Open a file').setInputFiles(file('a.lab', ''));
       await page.getByText('a.lab is empty').waitFor();
-      await page.locator('input[type=file]').setInputFiles(file('a.png', '\x89PNG\r\n\x1a\n\0\0\0\rIHDR'));
+      await page.getByLabel('Open a file').setInputFiles(file('a.png', '\x89PNG\r\n\x1a\n\0\0\0\rIHDR'));
       await page.getByText(/Could not open a\.png\..*save the file as UTF-8/).waitFor();
       await showsSource(page, '// mine');
     },

@@ -97,7 +97,7 @@ suite('a design', (test) => {
         ['transactional-outbox.design', mine],
       );
       const buffer = Buffer.from(`\ufeff${BUG.replaceAll('\n', '\r\n')}`);
-      await page.locator('input[type=file]').setInputFiles({ name: 'a.design', mimeType: 'text/plain', buffer });
+      await page.getByLabel('Open a file').setInputFiles({ name: 'a.design', mimeType: 'text/plain', buffer });
       await page.getByText('The run that breaks the rule').waitFor();
     },
     DEVICES.desktop,
@@ -199,7 +199,7 @@ suite('a design', (test) => {
       /** @type {(text: string, notice: RegExp) => Promise<void>} */
       const refuses = async (text, notice) => {
         await page
-          .locator('input[type=file]')
+          .getByLabel('Open a file')
           .setInputFiles({ name: 'a.design', mimeType: 'text/plain', buffer: Buffer.from(text) });
         assert.match(await page.locator('.lab-notice').innerText(), notice);
         await press(page, 'Close');

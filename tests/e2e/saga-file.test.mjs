@@ -1,7 +1,7 @@
 // Check my saga: opening a definition, its findings and assumptions, and sharing a run.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
-import { editor, markedLines, selection, setSource } from './harness/editor.mjs';
+import { editor, markedLines, paste as pasteInto, select, selection, setSource } from './harness/editor.mjs';
 import { downloadAs, goTo, sharedLink } from './harness/header.mjs';
 import { PHONE } from './harness/layout.mjs';
 import { eventually } from './harness/patience.mjs';
@@ -63,6 +63,24 @@ suite('saga definitions in the Lab', (test) => {
       [],
     );
   });
+
+  test(
+    'a saga that is pasted over the source gets neither the name nor the answers of the one before',
+    async ({ page, open }) => {
+      const question = page.getByRole('group', { name: 'Question' });
+      const sound = TRIP.replace('States.TaskFailed', 'States.ALL');
+      await open(SAGA);
+      await pick(page, file('mine.asl.json', sound));
+      await button(question, 'Yes').click();
+      await question.waitFor({ state: 'detached' });
+
+      await select(page, 0, sound.length);
+      await pasteInto(editor(page), sound.replaceAll('Hotel', 'Room'));
+      await question.waitFor();
+      await page.getByText(/^saga\.json, /).first().waitFor();
+    },
+    STILL,
+  );
 
   test(
     'a dropped Windows-1252 file is refused, and replaces nothing',

@@ -17,8 +17,10 @@ pub(crate) mod python;
 pub(crate) mod run_view;
 pub(crate) mod saved;
 pub(crate) mod shown_at;
+mod starters;
 pub(crate) mod stored_setup;
 pub(crate) mod task;
+pub(crate) mod transfer;
 pub(crate) mod verdict;
 pub(crate) mod versions;
 

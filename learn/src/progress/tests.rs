@@ -180,17 +180,6 @@ fn a_passed_program_is_no_exercise() {
     assert_eq!(record(&["programs/saga#passed", "tasks/saga#fix-1"], &[]).solved(), 1);
 }
 
-#[test]
-fn undo_needs_no_copy_of_an_unchanged_program() {
-    let before = with_solution("unchanged", 1);
-    let after = before.with(&record(&["a#1"], &[])).unwrap();
-    let change = Change::new(before.clone(), after.clone()).compacted();
-    assert_eq!(change, Change::new(Record::default(), record(&["a#1"], &[])));
-    assert_eq!(change.undone(&after).unwrap(), before);
-    let reset = Change::new(before.clone(), Record::default()).compacted();
-    assert_eq!(reset.undone(&Record::default()).unwrap(), before);
-}
-
 fn with_mark(mark: Mark) -> Record {
     let mut record = Record::default();
     assert!(record.settle("2pc/block", mark));

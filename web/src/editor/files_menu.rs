@@ -7,12 +7,12 @@ use yew::prelude::*;
 
 use super::{
     frame::{Command, banner},
-    saved::{BackupChange, Browser, SavedDocument, Status, backup},
-    versions::{Version, Versions},
+    intake,
+    saved::{BackupChange, Browser, Location, SavedDocument, Status, backup},
+    versions::{Version, Versions, excerpts},
 };
 use crate::{
     platform::{dialog, files, keys, page, progress},
-    routes,
     run::model::labels,
     widgets::controls::icon::{Icon, icon},
 };
@@ -28,14 +28,18 @@ pub(crate) fn button() -> Html {
     html! { <button type="button" popovertarget={ID}>{ "Files" }{ icon(Icon::Down) }</button> }
 }
 
-/// Renders the menu, which ends with the export.
+/// Renders the menu, which ends with the export and the import.
 pub(crate) fn menu(send: &Callback<Command>, content: Html) -> Html {
     html! {
         <div id={ID} class="popover" popover="auto">
             { content }
             <h2>{ "Backup" }</h2>
             <ul>{ item(EXPORT, "Your progress and every document, with its source", on_export(send)) }</ul>
-            <p class="about">{ "To import it, go to the end of " }<a href={routes::LEARN_PAGE}>{ "the course’s home page" }</a>{ "." }</p>
+            <label class="file">
+                <span>{ "Import my work" }</span>
+                <input type="file" accept=".json,application/json"
+                    onchange={on_files(|all| all.into_iter().for_each(intake::import_file))} />
+            </label>
         </div>
     }
 }
@@ -55,10 +59,10 @@ fn on_export(send: &Callback<Command>) -> Callback<MouseEvent> {
 
 /// Renders an entry that closes the menu.
 pub(crate) fn item(name: &str, about: &str, onclick: Callback<MouseEvent>) -> Html {
-    html! { <li>{ item_button(name, about, onclick) }</li> }
+    html! { <li>{ item_button(name, &html! { <small>{ about }</small> }, onclick) }</li> }
 }
 
-fn item_button(name: &str, about: &str, onclick: Callback<MouseEvent>) -> Html {
+fn item_button(name: &str, about: &Html, onclick: Callback<MouseEvent>) -> Html {
     // Closing restores the focus, so it must happen before the action can move the focus to the
     // editor.
     let onclick = Callback::from(move |event| {
@@ -66,19 +70,39 @@ fn item_button(name: &str, about: &str, onclick: Callback<MouseEvent>) -> Html {
         onclick.emit(event);
     });
     html! {
-        <button type="button" {onclick}><span>{ name }</span><small>{ about }</small></button>
+        <button type="button" {onclick}><span>{ name }</span>{ about.clone() }</button>
     }
 }
 
-/// Renders the backups. `name` describes a backup's text, and `on_open` receives it.
-pub(crate) fn versions(
-    all: &Versions,
-    name: fn(&str) -> String,
-    on_open: &Callback<Rc<str>>,
-    send: &Callback<Command>,
-) -> Html {
-    let items = all.all().iter().map(|version| {
-        let (text, name) = (Rc::<str>::from(&*version.text), name(&version.text));
+#[derive(PartialEq, Properties)]
+pub(crate) struct EarlierVersionsProps {
+    pub(crate) location: Location,
+    pub(crate) all: Rc<Versions>,
+    /// Describes a version's text. It is called only when the versions change.
+    pub(crate) name: Callback<Rc<str>, String>,
+    /// Receives the text of the version to open.
+    pub(crate) on_open: Callback<Rc<str>>,
+    pub(crate) send: Callback<Command>,
+}
+
+/// Renders the backups.
+#[component]
+pub(crate) fn EarlierVersions(props: &EarlierVersionsProps) -> Html {
+    let EarlierVersionsProps { location, all, name, on_open, send } = props;
+    // Reading every version after every keystroke would slow down typing.
+    let entries = use_memo(all.clone(), |all| {
+        let contents: Vec<String> = all.all().iter().map(|it| location.content(&it.text)).collect();
+        let entry = |(version, excerpt): (&Version, String)| {
+            let text = Rc::<str>::from(&*version.text);
+            let about = html! {
+                <><small>{ about(version) }</small><small class="excerpt">{ excerpt }</small></>
+            };
+            (text.clone(), name.emit(text), about)
+        };
+        all.all().iter().zip(excerpts(&contents)).map(entry).collect::<Vec<_>>()
+    });
+
+    let items = entries.iter().cloned().map(|(text, name, about)| {
         let (deleted, send) = (text.clone(), send.clone());
         let question = format!("Delete “{name}”? You cannot undo this.");
         let on_delete = move |_| {
@@ -89,7 +113,7 @@ pub(crate) fn versions(
         };
         html! {
             <li class="version">
-                { item_button(&name, &about(version), on_open.reform(move |_| text.clone())) }
+                { item_button(&name, &about, on_open.reform(move |_| text.clone())) }
                 <button type="button" title={format!("Delete {name}")} onclick={on_delete}>{ "Delete" }</button>
             </li>
         }
@@ -108,7 +132,7 @@ pub(crate) fn versions(
     }
 }
 
-/// Returns the time, the size and the kind of a version.
+/// Returns the time, the size and the kind of a version, and what has replaced it.
 fn about(version: &Version) -> String {
     let date = js_sys::Date::new(&version.at.into());
     let time = String::from(date.to_locale_string("default", &wasm_bindgen::JsValue::UNDEFINED));
@@ -117,7 +141,8 @@ fn about(version: &Version) -> String {
         (true, true) => " · automatic snapshot",
         (true, false) => "",
     };
-    format!("{time} · {}{kind}", labels::count(version.text.len(), "byte", "bytes"))
+    let cause = version.cause.map_or_default(|cause| format!(" · {}", cause.describe()));
+    format!("{time} · {}{kind}{cause}", labels::count(version.text.len(), "byte", "bytes"))
 }
 
 /// Returns the handler of a file input, which closes the menu and calls `open` with the chosen

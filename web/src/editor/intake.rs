@@ -12,13 +12,15 @@ use coordinator_worker::{
 };
 use gloo_events::{EventListener, EventListenerOptions, EventListenerPhase};
 use wasm_bindgen::JsCast as _;
+use wasm_bindgen_futures::spawn_local;
 use web_sys::{ClipboardEvent, DataTransfer, Element, File};
 use yew::prelude::*;
 
 use super::{
     code_editor,
     frame::{Command, banner},
-    saved::BackupChange,
+    saved::{BackupChange, Browser},
+    transfer::{self, Report},
 };
 use crate::{
     hooks::{use_pasted_link::follow, use_worker::use_worker},
@@ -59,6 +61,7 @@ pub(crate) struct IntakeProps {
 pub(crate) fn Intake(props: &IntakeProps) -> Html {
     let (found, worker) = (use_state(|| None), use_worker());
     let ignored = use_state_eq(|| None);
+    let report = use_state(|| None);
     let receiver = Receiver {
         home: props.home,
         on_open: props.on_open.clone(),
@@ -66,6 +69,7 @@ pub(crate) fn Intake(props: &IntakeProps) -> Html {
         send: props.send.clone(),
         set_found: found.setter(),
         set_ignored: ignored.setter(),
+        set_report: report.setter(),
     };
     let mounted = receiver.clone();
     use_effect_with((), move |()| mounted.mount());
@@ -84,6 +88,7 @@ pub(crate) fn Intake(props: &IntakeProps) -> Html {
     let (set_found, set_ignored) = (found.setter(), ignored.setter());
     html! {
         <>
+            { (*report).as_ref().map(|report| receiver.notice(report)) }
             if let Some(words) = (*ignored).clone() {
                 <div class="told lab-intake" role="alert">
                     <p>{ words }</p>
@@ -93,7 +98,7 @@ pub(crate) fn Intake(props: &IntakeProps) -> Html {
             if let Some(found) = &*found {
                 <div class="told lab-intake" role="alert">
                     <p>{ sentence(found) }</p>
-                    { button(found, &worker, &props.send) }
+                    { button(found, &worker, &receiver) }
                     if props.home.is_some() {
                         <button type="button" onclick={receiver.keeping(found.clone())}>{ "Use it here anyway" }</button>
                     }
@@ -122,8 +127,15 @@ fn sentence(found: &Misplaced) -> String {
     format!("{subject} is {}.{effect}", found.kind)
 }
 
-fn button(found: &Misplaced, worker: &WorkerHandle, send: &Callback<Command>) -> Html {
+fn button(found: &Misplaced, worker: &WorkerHandle, receiver: &Receiver) -> Html {
     let Misplaced { destination, name, text, .. } = found.clone();
+    if destination == Destination::Learn {
+        let receiver = receiver.clone();
+        let onclick = move |_| receiver.clone().import(name.clone(), text.clone());
+        return html! { <button type="button" class="primary" {onclick}>{ "Import it" }</button> };
+    }
+
+    let send = &receiver.send;
     if destination != Destination::Play {
         let on_failure = send.reform(|why: &str| Command::Say(why.into()));
         return elsewhere::button(destination, &name, &text, on_failure);
@@ -165,6 +177,17 @@ pub(crate) fn open_file(file: File) {
     files::read(file, Callback::from(done));
 }
 
+/// Reads an export of all work, and merges it into the saved work.
+pub(crate) fn import_file(file: File) {
+    let Some(receiver) = MOUNTED.with_borrow(Clone::clone) else { return };
+    let name = file.name();
+    let done = move |read: Result<String, String>| match read {
+        Ok(text) => receiver.clone().import(name.clone(), text),
+        Err(why) => receiver.report(Report::badly(format!("Nothing was imported. {why}"))),
+    };
+    files::read_exactly(file, transfer::MAX_MEGABYTES, Callback::from(done));
+}
+
 /// The view that receives input.
 #[derive(Clone)]
 struct Receiver {
@@ -175,6 +198,8 @@ struct Receiver {
     set_found: UseStateSetter<Option<Misplaced>>,
     /// Sets the notice about the lines that cleaning has removed from the last text.
     set_ignored: UseStateSetter<Option<String>>,
+    /// Sets the notice about the last import.
+    set_report: UseStateSetter<Option<Report>>,
 }
 
 impl Receiver {
@@ -209,6 +234,35 @@ impl Receiver {
 
     fn say(&self, words: &str) {
         self.send.emit(Command::Say(words.into()));
+    }
+
+    /// Imports the text of an export. `name` is that of its file, and may be empty.
+    fn import(self, name: String, text: String) {
+        self.set_found.set(None);
+        spawn_local(async move {
+            let backup = transfer::parse(&text).await;
+            let from = if name.is_empty() { "the pasted text" } else { &name };
+            self.report(transfer::import(&Browser, from, backup));
+        });
+    }
+
+    /// Shows the result of an import or of its undo, and the document as it is now.
+    fn report(&self, report: Report) {
+        self.set_report.set(Some(report.announced()));
+        self.send.emit(Command::Refresh);
+    }
+
+    fn notice(&self, report: &Report) -> Html {
+        let (receiver, set_report) = (self.clone(), self.set_report.clone());
+        html! {
+            <div class="told lab-intake" role="alert">
+                <p>{ &report.words }</p>
+                if report.can_undo {
+                    <button type="button" onclick={move |_| receiver.report(transfer::undo(&Browser))}>{ "Undo" }</button>
+                }
+                <button type="button" onclick={move |_| set_report.set(None)}>{ "Close" }</button>
+            </div>
+        }
     }
 
     fn admit(&self, name: &str, text: &str, extent: Extent) -> Option<String> {

@@ -25,7 +25,7 @@ mod tests;
 
 use std::{cell::RefCell, rc::Rc};
 
-use super::versions::{Version, Versions};
+use super::versions::{Cause, Version, Versions};
 use deletions::Deletions;
 pub(crate) use draft::{Draft, MAX_FAILURES};
 pub(crate) use examples::{EXERCISES, examples};
@@ -34,7 +34,7 @@ pub(crate) use location::Location;
 use location::{Backups, Metadata, Record};
 #[cfg(test)]
 pub(crate) use storage::Memory;
-pub(crate) use storage::{Browser, Storage};
+pub(crate) use storage::{Browser, Storage, Values};
 
 const CONFLICT: &str = "This document was also changed in another tab. \
                         That version is under Files, in “Earlier versions”.";
@@ -80,7 +80,7 @@ pub(crate) struct SavedDocument {
 /// A change of the backups that every view supports.
 #[derive(Clone, Debug)]
 pub(crate) enum BackupChange {
-    /// Keeps the current text, which an edit is about to replace.
+    /// Keeps the current text, which a paste is about to replace.
     Keep,
     /// Deletes the backup that has this text.
     Delete(Rc<str>),
@@ -180,7 +180,7 @@ impl SavedDocument {
             self.add_version(Version::snapshot(&self.location.with_source(&text, lost), now));
         }
         if deletions::is_replacement(&before, &source) {
-            self.back_up(&text, now);
+            self.back_up(&text, now, Cause::Edit);
         }
         self.set(self.location.with_source(&text, source));
     }
@@ -195,7 +195,14 @@ impl SavedDocument {
     /// made a backup.
     pub(crate) fn replace(&mut self, text: &str, now: f64) -> bool {
         let before = self.clone();
-        let has_backup = **before.text() != *text && self.back_up(before.text(), now);
+        let cause = if !self.is_work(text) {
+            Cause::Template
+        } else if self.versions.all().iter().any(|it| it.text == text) {
+            Cause::Version
+        } else {
+            Cause::Text
+        };
+        let has_backup = **before.text() != *text && self.back_up(before.text(), now, cause);
         self.show(Some(text.into()));
         self.save();
 
@@ -218,10 +225,16 @@ impl SavedDocument {
         self.save();
     }
 
+    /// Backs up the text, which an edit is about to replace.
+    pub(crate) fn keep(&mut self, cause: Cause) {
+        if self.back_up(&self.text().clone(), self.now(), cause) {
+            self.save();
+        }
+    }
+
     pub(crate) fn change_backups(&mut self, change: &BackupChange) {
         match change {
-            BackupChange::Keep if self.back_up(&self.text().clone(), self.now()) => self.save(),
-            BackupChange::Keep => {}
+            BackupChange::Keep => self.keep(Cause::Paste),
             BackupChange::Delete(text) => self.delete_backup(text),
         }
     }
@@ -259,7 +272,7 @@ impl SavedDocument {
 
         // A saved text has its own key, so it needs no backup.
         if self.status != Status::Saved {
-            self.back_up(&self.text().clone(), now);
+            self.back_up(&self.text().clone(), now, Cause::Text);
         }
         self.is_left = true;
         self.remember();
@@ -277,8 +290,8 @@ impl SavedDocument {
     }
 
     /// Keeps a text with the next write. Returns `false` if it holds no work of the user's.
-    fn back_up(&mut self, text: &str, now: f64) -> bool {
-        self.add_version(Version::kept(text, now))
+    fn back_up(&mut self, text: &str, now: f64, cause: Cause) -> bool {
+        self.add_version(Version::replaced(text, now, cause))
     }
 
     fn add_version(&mut self, mut version: Version) -> bool {
@@ -340,7 +353,12 @@ impl SavedDocument {
     /// tab.
     fn read(&mut self, storage: &dyn Storage) -> Record {
         let stored = self.location.read(storage, &self.cache);
-        if self.text == self.base && stored.text.is_some() && stored.text != self.base {
+        // A text that has vanished from storage stays open, unless a backup has it.
+        let is_kept = |text: &str| stored.backups.versions.all().iter().any(|it| it.text == text);
+        if self.text == self.base
+            && stored.text != self.base
+            && (stored.text.is_some() || is_kept(self.text()))
+        {
             self.base.clone_from(&stored.text);
             self.show(stored.text.clone());
             self.metadata.settings = stored.metadata.settings;
@@ -361,7 +379,7 @@ impl SavedDocument {
     }
 
     fn write(&mut self, storage: &dyn Storage, stored: Record) -> Status {
-        let (text, now) = (self.text().clone(), storage.now());
+        let (text, now) = (self.text().clone(), self.now());
         if let Some((_, data)) = stored.unreadable {
             return Status::Unreadable(data);
         }
@@ -370,12 +388,12 @@ impl SavedDocument {
         }
 
         if let Some(displaced) = stored.displaced.filter(|it| *it != text) {
-            self.back_up(&displaced, now);
+            self.back_up(&displaced, now, Cause::Tab);
         }
         if stored.text.as_ref() != Some(&text) {
             self.metadata.edited = now;
             if let Some(other) = stored.text.filter(|it| self.base.as_ref() != Some(it)) {
-                self.notice = self.back_up(&other, now).then_some(CONFLICT);
+                self.notice = self.back_up(&other, now, Cause::Tab).then_some(CONFLICT);
                 self.base = Some(other);
             }
         }

@@ -6,6 +6,8 @@ use serde::{Deserialize, Serialize};
 
 /// The maximum number of snapshots. Only the browser's quota limits the other versions.
 const MAX_SNAPSHOTS: usize = 10;
+/// The maximum length of an excerpt, in characters.
+const MAX_EXCERPT: usize = 60;
 
 /// An earlier version of the source.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -20,12 +22,55 @@ pub(crate) struct Version {
     /// The storage keys of the tasks and stages whose last passing solution this is.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) passes: BTreeSet<String>,
+    /// What took the place of the text. A snapshot has none, nor has a version of an earlier release.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) cause: Option<Cause>,
+}
+
+/// The reason that a text has become an earlier version.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Cause {
+    Edit,
+    Paste,
+    Fix,
+    Template,
+    Version,
+    /// Any other text was opened.
+    Text,
+    Tab,
+    Import,
+    /// The text was imported, and the open one stayed.
+    Outranked,
+    Undo,
+}
+
+impl Cause {
+    pub(crate) const fn describe(self) -> &'static str {
+        match self {
+            Self::Edit => "replaced by an edit",
+            Self::Paste => "replaced by a paste",
+            Self::Fix => "replaced by a fix",
+            Self::Template => "replaced by a template or an example",
+            Self::Version => "replaced by an earlier version",
+            Self::Text => "replaced by a text that you opened",
+            Self::Tab => "replaced by an edit in another tab",
+            Self::Import => "replaced by an import",
+            Self::Outranked => "imported, but not opened",
+            Self::Undo => "replaced by Undo",
+        }
+    }
 }
 
 impl Version {
     /// Creates a version that stays until the user deletes it.
     pub(crate) fn kept(text: &str, at: f64) -> Self {
-        Self { text: text.into(), at, automatic: false, passes: BTreeSet::new() }
+        Self { text: text.into(), at, automatic: false, passes: BTreeSet::new(), cause: None }
+    }
+
+    /// Like [`Self::kept`], for a text whose place another has taken.
+    pub(crate) fn replaced(text: &str, at: f64, cause: Cause) -> Self {
+        Self { cause: Some(cause), ..Self::kept(text, at) }
     }
 
     pub(crate) fn snapshot(text: &str, at: f64) -> Self {
@@ -64,6 +109,7 @@ impl Versions {
             let place = *places.entry(version.text.clone()).or_insert(distinct.len());
             if let Some(first) = distinct.get_mut(place) {
                 first.automatic &= version.automatic;
+                first.cause = first.cause.or(version.cause);
                 first.passes.append(&mut version.passes);
             } else {
                 distinct.push(version);
@@ -111,6 +157,26 @@ impl Versions {
     pub(crate) fn to_json(&self) -> String {
         serde_json::to_string(&self.0).expect("texts and numbers serialise")
     }
+}
+
+/// Returns an excerpt of each text: the first of its lines that the fewest others have. A long line
+/// counts as several.
+pub(crate) fn excerpts(texts: &[String]) -> Vec<String> {
+    let pieces = |text: &String| -> Vec<String> {
+        let lines = text.lines().map(|line| line.trim().chars().collect::<Vec<_>>());
+        lines
+            .flat_map(|line| line.chunks(MAX_EXCERPT).map(String::from_iter).collect::<Vec<_>>())
+            .collect()
+    };
+    let texts: Vec<Vec<String>> = texts.iter().map(pieces).collect();
+
+    let mut counts: BTreeMap<&String, usize> = BTreeMap::new();
+    for piece in texts.iter().flat_map(|pieces| pieces.iter().collect::<BTreeSet<_>>()) {
+        *counts.entry(piece).or_default() += 1;
+    }
+
+    let rarest = |pieces: &Vec<String>| pieces.iter().min_by_key(|it| counts[it]).cloned();
+    texts.iter().map(|pieces| rarest(pieces).unwrap_or_default()).collect()
 }
 
 /// Returns the name that follows `keyword`, even if the source has errors.
@@ -178,6 +244,14 @@ mod tests {
             Versions::of([Version::kept("protocol \"ü\"\n", 1.5), Version::snapshot("a", 2.0)]);
         assert_eq!(Versions::from_json(&versions.to_json()), Some(versions));
         assert_eq!(Versions::from_json("{}"), None);
+    }
+
+    #[test]
+    fn an_excerpt_shows_where_a_version_differs() {
+        let minified = "é".repeat(MAX_EXCERPT);
+        let texts =
+            ["a\n\n  b\nc", "a\nc\nd", &format!("{minified}1"), &format!("{minified}2"), " "];
+        assert_eq!(excerpts(&texts.map(String::from)), ["b", "d", "1", "2", ""]);
     }
 
     #[test]

@@ -23,7 +23,6 @@ mod proof_trial;
 mod prove;
 mod search;
 mod set_homework;
-mod starters;
 mod task_page;
 mod use_fold;
 

@@ -16,7 +16,7 @@ pub(crate) enum Content {
     Progress,
     /// The learner's place in the course.
     Place,
-    /// A document of the Lab, its earlier versions, or the setup of its check.
+    /// A document of the Lab, its earlier versions, the time of its last edit, or the setup of its check.
     Document,
     /// The draft of the task builder.
     Draft,
@@ -57,6 +57,7 @@ table! {
     DESIGN_VERSIONS = "coordinator-design-versions": Document,
     PATTERNS = "coordinator-design-pattern-": Document,
     HISTORIES = "coordinator-history-": Document,
+    EDIT_TIMES = "coordinator-edited-": Document,
     SETUPS = "coordinator-check-": Document,
     TASK_DRAFT = "coordinator-task-draft": Draft,
     OTHER_TASK_DRAFTS = "coordinator-task-drafts": Drafts,

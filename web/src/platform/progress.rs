@@ -4,7 +4,7 @@ use std::cell::RefCell;
 
 use coordinator_learn::{
     course::{FAST_TRACK, Lesson, Tally},
-    progress::{Answer, Change, Mark, Record, RecordError},
+    progress::{Answer, Mark, Record, RecordError},
 };
 use web_sys::{Document, Element, Event, HtmlAnchorElement};
 
@@ -68,22 +68,6 @@ pub(crate) fn forget() {
     storage::forget(keys::PATH);
     NOT_KEPT.set(None);
     announce_change();
-}
-
-/// Returns the last import or reset, if it can be undone.
-pub(crate) fn last_change() -> Option<Change> {
-    serde_json::from_str(&storage::read(keys::LAST_CHANGE)?).ok()
-}
-
-/// Saves an import or reset for undo, and returns whether it succeeded. `None` clears it.
-pub(crate) fn remember_change(change: Option<&Change>) -> bool {
-    storage::forget(keys::LAST_CHANGE);
-    change.is_none_or(|change| {
-        storage::keep(
-            keys::LAST_CHANGE,
-            &serde_json::to_string(change).expect("a change serialises"),
-        )
-    })
 }
 
 /// Returns the last two path segments without the extension, such as `tasks/saga`.

@@ -2,10 +2,13 @@
 //!
 //! The file is the progress record, with every other key that holds work in the field `work`.
 
+mod standing;
+mod undo;
+
 use std::{cell::RefCell, collections::BTreeSet, fmt, rc::Rc};
 
 use coordinator_learn::{
-    course::{Lesson, stage_exercise},
+    course::Lesson,
     progress::{Record, RecordError},
     solution::Slot,
 };
@@ -18,13 +21,15 @@ use super::{
     storage::{Entry, Values},
 };
 use crate::{
-    editor::versions::Version,
+    editor::versions::{Cause, Version},
     platform::{
         keys::{self, Content},
         solutions,
     },
     run::model::recent_runs::MAX_RUNS,
 };
+use standing::{Side, Starter, prefers_import};
+pub(crate) use undo::Undo;
 
 /// The maximum number of keys in a file, which is several times as many as the site can write.
 const MAX_KEYS: usize = 1_000;
@@ -126,7 +131,8 @@ pub(crate) fn export(mut values: Values) -> String {
     file.to_string()
 }
 
-fn progress(values: &Values) -> Result<Record, RecordError> {
+/// Returns the progress record in the content of a storage.
+pub(crate) fn progress(values: &Values) -> Result<Record, RecordError> {
     values.get(keys::PROGRESS.name()).map_or_else(|| Ok(Record::default()), |it| Record::parse(it))
 }
 
@@ -134,8 +140,8 @@ fn progress(values: &Values) -> Result<Record, RecordError> {
 pub(crate) struct Backup {
     record: Record,
     work: Values,
-    /// The starters of stages and tasks, which are downloaded. Without one, any text counts as work.
-    pub(crate) starters: Vec<(Location, String)>,
+    /// The starters of stages and programs, or `None` for one whose download has failed.
+    pub(crate) starters: Vec<(Location, Option<String>)>,
 }
 
 /// The result of merging a backup into the content of a storage.
@@ -143,9 +149,11 @@ pub(crate) struct Backup {
 pub(crate) struct Merged {
     /// The writes that turn the storage into the result. Those that make room come first.
     pub(crate) entries: Vec<Entry>,
-    /// The number of documents that have changed, or have gained a version.
-    pub(crate) documents: usize,
-    /// The number of those that had another text of the user's.
+    /// The documents in which the imported text opens.
+    pub(crate) opened: Vec<Location>,
+    /// The documents that keep their text, and have gained earlier versions.
+    pub(crate) kept: Vec<Location>,
+    /// The number of documents for which both sides had work of their own.
     pub(crate) conflicts: usize,
     /// The other kinds of work that have changed.
     pub(crate) others: BTreeSet<Content>,
@@ -153,6 +161,13 @@ pub(crate) struct Merged {
     pub(crate) left_out: usize,
     /// The keys that are unknown, or whose value is unreadable on either side.
     pub(crate) skipped: BTreeSet<String>,
+}
+
+impl Merged {
+    /// Returns the number of documents that have changed.
+    pub(crate) const fn documents(&self) -> usize {
+        self.opened.len() + self.kept.len()
+    }
 }
 
 impl Backup {
@@ -196,19 +211,19 @@ impl Backup {
     pub(crate) fn merge(&self, own: &Values, now: f64) -> Result<Merged, Refusal> {
         let mut merge = Merge {
             starters: &self.starters,
-            record: progress(own)?,
-            own: own.clone().into(),
-            imported: self.work.clone().into(),
+            own: Side { storage: own.clone().into(), record: progress(own)? },
+            imported: Side { storage: self.work.clone().into(), record: self.record.clone() },
             both: own.clone().into(),
             now,
             merged: Merged::default(),
         };
-        let record = merge.record.with(&self.record)?;
-        if record != merge.record {
+        let record = merge.own.record.with(&self.record)?;
+        if record != merge.own.record {
             merge.both.write(keys::PROGRESS.name(), Some(&record.text()));
         }
 
-        let (imported, stored) = (locations(&merge.imported), locations(&merge.own));
+        let (imported, stored) =
+            (locations(&merge.imported.storage), locations(&merge.own.storage));
         let is_unknown = |it: &&Location| matches!(it, Location::Stage(name) if Lesson::of_stage(name).is_none());
         let added = imported.iter().filter(is_unknown).filter(|it| !stored.contains(it)).count();
         if added > 0 && added + stored.iter().filter(is_unknown).count() > MAX_UNKNOWN_STAGES {
@@ -227,17 +242,15 @@ impl Backup {
 
 /// A merge in progress.
 struct Merge<'a> {
-    starters: &'a [(Location, String)],
-    /// The progress record in `own`.
-    record: Record,
-    own: RefCell<Values>,
-    imported: RefCell<Values>,
+    starters: &'a [(Location, Option<String>)],
+    own: Side,
+    imported: Side,
     both: RefCell<Values>,
     now: f64,
     merged: Merged,
 }
 
-impl Merge<'_> {
+impl<'a> Merge<'a> {
     fn add_value(&mut self, key: &str, value: &str) {
         let own = self.both.read(key);
         let (content, key, value) = match Content::of(key) {
@@ -282,47 +295,42 @@ impl Merge<'_> {
         lines.lines().filter(|line| !known.contains(line)).collect::<Vec<_>>().join("\n")
     }
 
-    fn is_starter(&self, location: &Location, text: &str) -> bool {
-        self.starters.iter().any(|(of, starter)| of == location && starter == text)
-    }
-
-    fn is_work(&self, location: &Location, text: &str) -> bool {
-        *text != *location.starter()
-            && !self.is_starter(location, text)
-            && !location.is_disposable(text)
+    fn starter(&self, location: &Location) -> Starter<'a> {
+        match self.starters.iter().find(|(of, _)| of == location) {
+            Some((_, Some(text))) => Starter::Downloaded(text),
+            Some((_, None)) => Starter::Unknown,
+            None => Starter::BuiltIn,
+        }
     }
 
     /// Merges a document. Of two texts, one opens and the other becomes an earlier version.
     fn add_document(&mut self, location: &Location) -> Result<(), Refusal> {
-        let unreadable = take_unreadable(&self.imported, location);
+        let unreadable = take_unreadable(&self.imported.storage, location);
         self.merged.skipped.extend(unreadable.into_iter().map(|(key, _)| key));
-        let [own, mut imported, both] = [&self.own, &self.imported, &self.both]
+        let [own, mut imported, both] = [&self.own.storage, &self.imported.storage, &self.both]
             .map(|storage| location.read(storage, &Backups::default()));
         if own.unreadable.is_some() {
             self.merged.skipped.insert(location.key());
             return Ok(());
         }
-        if !imported.metadata.passed
-            && imported.text.as_ref().is_some_and(|text| self.is_starter(location, text))
-        {
+        let starter = self.starter(location);
+        if !imported.metadata.passed && imported.text.as_ref().is_some_and(|it| starter.is(it)) {
             (imported.text, imported.metadata) = (None, Metadata::default());
         }
 
-        let opens_import = self.prefers_import(location, &own, &imported);
+        let opens_import =
+            prefers_import(location, starter, [(&self.own, &own), (&self.imported, &imported)]);
         let (open, other) = if opens_import { (&imported, &own) } else { (&own, &imported) };
+        let cause = if opens_import { Cause::Import } else { Cause::Outranked };
 
         let mut versions = both.backups.versions.with_imported(&imported.backups.versions);
         let is_new =
-            |text: &&Rc<str>| self.is_work(location, text) && open.text.as_ref() != Some(text);
+            |text: &&Rc<str>| starter.is_work(location, text) && open.text.as_ref() != Some(text);
         let replaced = other.text.as_ref().filter(is_new);
-        for text in [&own.displaced, &imported.displaced]
-            .into_iter()
-            .flatten()
-            .filter(is_new)
-            .chain(replaced)
-        {
+        let displaced = [&own.displaced, &imported.displaced].into_iter().flatten().filter(is_new);
+        for text in displaced.chain(replaced) {
             if !versions.all().iter().any(|it| *it.text == **text && !it.automatic) {
-                versions.add(Version::kept(text, self.now));
+                versions.add(Version::replaced(text, self.now, cause));
             }
         }
 
@@ -334,7 +342,8 @@ impl Merge<'_> {
         metadata.passed |= other.metadata.passed;
         // The setup follows the text, so that a check gives the same verdict.
         let setup = location.setup_key().filter(|_| opens_import);
-        let setup = setup.filter(|key| self.imported.read(key) != self.own.read(key));
+        let setup =
+            setup.filter(|key| self.imported.storage.read(key) != self.own.storage.read(key));
         let is_same =
             (&open.text, metadata, &versions) == (&own.text, own.metadata, &*both.backups.versions);
         if is_same && setup.is_none() {
@@ -347,31 +356,26 @@ impl Merge<'_> {
             None => location.backup_entries(storage, &versions, &both.backups),
         });
         if let Some(key) = setup {
-            storage.write(&key, self.imported.read(&key).as_deref());
+            storage.write(&key, self.imported.storage.read(&key).as_deref());
         }
         if matches!(location, Location::Saga | Location::Program(Slot { task: Some(_), .. })) {
             let before = Imported::of(storage, location).unwrap_or(Imported::Free);
             let entry = if open.text == own.text { before } else { Imported::Held };
             entry.store(storage, location);
         }
-        // The stages share their backups with a document that may not exist.
-        self.merged.documents += usize::from(imported.text.is_some() || !location.is_lab());
         self.merged.conflicts += usize::from(replaced.is_some());
+        self.list(location, &imported, open.text != own.text);
         Ok(())
     }
 
-    /// Returns whether the imported text is the one to open.
-    fn prefers_import(&self, location: &Location, own: &Stored, imported: &Stored) -> bool {
-        let texts =
-            [own, imported].map(|it| it.text.as_ref().filter(|it| self.is_work(location, it)));
-        match (texts, location) {
-            ([None, None], _) => own.text.is_none(),
-            ([None, Some(_)], _) => true,
-            ([Some(_), None], _) => false,
-            (_, Location::Program(_)) => imported.metadata.edited > own.metadata.edited,
-            (_, Location::Stage(name)) if self.record.has_solved(&stage_exercise(name)) => false,
-            // A text that this browser has already replaced is the older one.
-            ([_, Some(text)], _) => own.backups.versions.all().iter().all(|it| *it.text != **text),
+    /// Lists a document that has changed. The documents are merged in reverse order.
+    fn list(&mut self, location: &Location, imported: &Stored, is_opened: bool) {
+        // The stages share their backups with a document that may not exist.
+        let exists = imported.text.is_some() || !location.is_lab();
+        if is_opened {
+            self.merged.opened.insert(0, location.clone());
+        } else if exists {
+            self.merged.kept.insert(0, location.clone());
         }
     }
 }

@@ -9,7 +9,7 @@ use coordinator_learn::solution::{Backup, MAX_SOURCE, Slot, Solution};
 use coordinator_saga::Settings;
 
 use super::{
-    Draft,
+    Draft, EXERCISES, examples,
     storage::{Entry, Storage},
 };
 use crate::{
@@ -50,7 +50,7 @@ pub(crate) struct Metadata {
     pub(crate) passed: bool,
     /// The settings that the user has chosen for the open saga.
     pub(crate) settings: Option<Settings>,
-    /// The time of the last edit, in milliseconds since the Unix epoch.
+    /// The time of the last edit, in milliseconds since the Unix epoch, or 0 if it is unknown.
     pub(super) edited: f64,
 }
 
@@ -94,14 +94,16 @@ impl Location {
         stage.map_or(Self::Lab, |name| Self::Stage(name.into()))
     }
 
-    /// Returns a location whose text, backups or setup are stored under `key`.
+    /// Returns a location whose text, backups, time or setup are stored under `key`.
     pub(super) fn of_key(key: &str) -> Option<Self> {
         if let Some(name) = key.strip_prefix(keys::SETUPS.name()) {
             let location = Slot::parse(name).map_or(Self::Lab, Self::Program);
             return (location.setup_key().as_deref() == Some(key)).then_some(location);
         }
 
-        let key = match key.strip_prefix(keys::HISTORIES.name()) {
+        let name =
+            [keys::HISTORIES, keys::EDIT_TIMES].iter().find_map(|it| key.strip_prefix(it.name()));
+        let key = match name {
             Some(name) => &format!("{SITE}{name}"),
             None => key.strip_suffix("-versions").unwrap_or(key),
         };
@@ -120,6 +122,23 @@ impl Location {
             SAGA => Some(Self::Saga),
             DESIGN => Some(Self::Design(None)),
             _ => None,
+        }
+    }
+
+    /// Returns the name of the document within a sentence.
+    pub(crate) fn name(&self) -> String {
+        match self {
+            Self::Lab => "your protocol in the Lab’s language".into(),
+            Self::Stage(name) => format!("the stage “{name}”"),
+            Self::Program(Slot { task: Some(task), language }) => {
+                format!("task {task} in {}", language.name())
+            }
+            Self::Program(Slot { task: None, language }) => {
+                format!("your {} program", language.name())
+            }
+            Self::Saga => "your saga".into(),
+            Self::Design(None) => "your design".into(),
+            Self::Design(Some(id)) => format!("the pattern “{id}”"),
         }
     }
 
@@ -159,12 +178,33 @@ impl Location {
         }
     }
 
+    /// Returns all that the user has written in a text.
+    pub(crate) fn content(&self, text: &str) -> String {
+        if *self != Self::Saga {
+            return text.into();
+        }
+        let draft = Draft::from_text(text);
+        format!("{}\n{}", draft.source, draft.assumptions)
+    }
+
+    /// Returns the built-in sources that the document can start from.
+    pub(super) fn templates(&self) -> Vec<&'static str> {
+        match self {
+            Self::Lab | Self::Stage(_) => lab::TEMPLATES.iter().map(|it| it.source).collect(),
+            Self::Program(_) => vec![],
+            Self::Saga => examples().chain(EXERCISES).map(|it| it.source).collect(),
+            Self::Design(_) => PATTERNS
+                .iter()
+                .flat_map(|it| it.bugs.iter().map(|bug| bug.source).chain([it.fix]))
+                .collect(),
+        }
+    }
+
     /// Returns whether a text is blank or an unchanged template.
     pub(super) fn is_disposable(&self, text: &str) -> bool {
         match self {
             Self::Saga => Draft::from_text(text).is_disposable(),
-            Self::Design(_) if is_pattern(text) => true,
-            _ => text.trim().is_empty() || lab::TEMPLATES.iter().any(|it| it.source == text),
+            _ => text.trim().is_empty() || self.templates().contains(&text),
         }
     }
 
@@ -176,6 +216,11 @@ impl Location {
     pub(super) fn history_key(&self) -> String {
         let key = if self.is_lab() { LAB_SOURCE.into() } else { self.key() };
         key.replacen(SITE, keys::HISTORIES.name(), 1)
+    }
+
+    /// Returns the key of the time of the last edit. A program has it beside its source instead.
+    pub(super) fn time_key(&self) -> String {
+        self.key().replacen(SITE, keys::EDIT_TIMES.name(), 1)
     }
 
     /// Returns the key of the backups of earlier releases. A program has its source under the same
@@ -232,6 +277,11 @@ impl Location {
             (record.text, record.metadata.settings) = (Some(draft.to_text()), settings);
         }
 
+        if let Some(time) = storage.read(&self.time_key()).and_then(|it| it.parse::<f64>().ok())
+            && time.is_finite()
+        {
+            record.metadata.edited = time;
+        }
         record
     }
 
@@ -300,6 +350,9 @@ impl Location {
             entries.push(entry(&self.key(), &json(&solution(text, metadata))));
             return entries;
         }
+
+        let time = (metadata.edited > 0.0).then(|| metadata.edited.to_string());
+        entries.push((self.time_key(), time));
         if let Self::Design(_) = self {
             entries.push(entry(&self.key(), text));
             return entries;
@@ -328,16 +381,21 @@ impl Location {
         ]);
         entries
     }
+
+    /// Returns the writes that delete the text, but not its backups.
+    pub(super) fn removal_entries(&self, storage: &dyn Storage) -> Vec<Entry> {
+        let mut keys = vec![self.key(), self.time_key()];
+        if *self == Self::last_in_lab(storage) {
+            keys.extend([LAB_SOURCE.into(), LAB_STAGE.into()]);
+        }
+        keys.into_iter().map(|key| (key, None)).collect()
+    }
 }
 
 impl Backups {
     fn outdated(versions: Versions) -> Self {
         Self { data: None, is_outdated: !versions.all().is_empty(), versions: versions.into() }
     }
-}
-
-fn is_pattern(text: &str) -> bool {
-    PATTERNS.iter().any(|it| it.fix == text || it.bugs.iter().any(|bug| bug.source == text))
 }
 
 fn history_entry(key: String, versions: &Versions) -> Entry {

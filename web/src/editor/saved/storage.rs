@@ -10,7 +10,7 @@ use crate::platform::{keys::Key, page, storage};
 pub(crate) type Values = BTreeMap<String, String>;
 
 /// A key and its value, or `None` to delete it.
-pub(super) type Entry = (String, Option<String>);
+pub(crate) type Entry = (String, Option<String>);
 
 /// A key-value store that all tabs share.
 pub(crate) trait Storage: Debug {

@@ -74,7 +74,11 @@ fn a_new_backup_is_kept_even_if_ten_others_have_later_times() {
     in_every_format(|site| {
         let mut tab = site.tab_with("mine");
         for number in 0..10 {
-            tab.back_up(&tab.location.with_source(tab.text(), number.to_string().into()), 1e12);
+            tab.back_up(
+                &tab.location.with_source(tab.text(), number.to_string().into()),
+                2e12,
+                Cause::Edit,
+            );
         }
         tab.save();
         replace(&mut tab, "next");

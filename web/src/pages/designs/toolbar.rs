@@ -1,5 +1,7 @@
 //! The title of a design, its menus, and the task that a pattern sets.
 
+use std::rc::Rc;
+
 use coordinator_design::{Bug, PATTERNS, Pattern};
 use coordinator_explain::design::DesignResult;
 use yew::prelude::*;
@@ -205,7 +207,8 @@ fn files(state: &Store, send: &Callback<Command>) -> Html {
                         <span>{ "Open a file" }</span>
                         <input type="file" accept=".design,text/plain" {onchange} />
                     </label>
-                    { files_menu::versions(&state.saved.versions, |it| summary_of(it, "design"), &dispatching(state, Action::Replace), send) }
+                    <files_menu::EarlierVersions location={state.saved.location.clone()} all={state.saved.versions.clone()}
+                        name={|text: Rc<str>| summary_of(&text, "design")} on_open={dispatching(state, Action::Replace)} {send} />
                 }
             </>
         },

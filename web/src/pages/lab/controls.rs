@@ -85,7 +85,8 @@ fn menu(state: &Store, send: &Callback<Command>) -> Html {
         html! {
             <>
                 if !document.is_read_only() {
-                    { files_menu::versions(&document.versions, summary, &replace, send) }
+                    <files_menu::EarlierVersions location={document.saved.location.clone()} all={document.versions.clone()}
+                        name={|text: Rc<str>| summary(&text)} on_open={&replace} {send} />
                     if state.stage.is_some() {
                         <p class="about">
                             { "Opening an earlier version or a file replaces your solution to this stage. " }

@@ -1,5 +1,7 @@
 //! The toolbar above the editor, its Files menu and its banners.
 
+use std::rc::Rc;
+
 use coordinator_input::Kind;
 use coordinator_learn::solution::{Language, MAX_SOURCE, Slot};
 use yew::prelude::*;
@@ -107,12 +109,13 @@ pub(super) fn menu(
 
 /// Renders the entries that replace the source.
 fn versions(state: &Store, document: &SavedDocument, send: &Callback<Command>) -> Html {
-    let name = |text: &str| {
+    let name = |text: Rc<str>| {
         format!("Version with {}", labels::count(text.lines().count(), "line", "lines"))
     };
     html! {
         <>
-            { files_menu::versions(&document.versions, name, &dispatching(state, Action::Replace), send) }
+            <files_menu::EarlierVersions location={document.location.clone()} all={document.versions.clone()} {name}
+                on_open={dispatching(state, Action::Replace)} {send} />
             if let Some(Ok(Material::Example(_))) = &state.material {
                 <h2>{ "New from a template" }</h2>
                 <ul>{ item("Two-phase commit", "", on(state, Action::Replace(document.starter.clone()))) }</ul>

@@ -18,7 +18,7 @@ use crate::{
     editor::{
         files_menu::{self, item},
         frame::Command,
-        saved::{Draft, examples},
+        saved::{Draft, Location, examples},
         versions::Versions,
     },
     platform::clipboard,
@@ -147,16 +147,13 @@ struct MenuProps {
 #[component]
 fn Menu(props: &MenuProps) -> Html {
     let MenuProps { versions, open, dispatch } = props;
-    let name = |text: &str| {
-        let draft = Draft::from_text(text);
+    let name = |text: Rc<str>| {
+        let draft = Draft::from_text(&text);
         format!("{}, {}", draft.name, labels::count(draft.source.lines().count(), "line", "lines"))
     };
 
     let on_open = dispatch.reform(|text: Rc<str>| Action::Replace(Draft::from_text(&text)));
     let send = dispatch.reform(Action::Frame);
-    // Decoding every version after every keystroke would slow down typing.
-    let earlier =
-        use_memo(versions.clone(), |all| files_menu::versions(all, name, &on_open, &send));
     let examples = examples().map(|it| {
         item(it.name, it.file_name, emit(dispatch, Action::Replace(Draft::of_template(it))))
     });
@@ -182,7 +179,7 @@ fn Menu(props: &MenuProps) -> Html {
                 <h2>{ "Your definition" }</h2>
                 <ul>{ item("Paste another definition", "", emit(dispatch, Action::Front(Pane::Start))) }{ save }</ul>
                 <p class="about">{ prose(command_line) }{ " See " }{ manual_link("sagas", "Checking a saga") }{ "." }</p>
-                { (*earlier).clone() }
+                <files_menu::EarlierVersions location={Location::Saga} all={versions.clone()} {name} {on_open} send={&send} />
                 <h2>{ "Examples" }</h2>
                 <ul>{ for examples }</ul>
             </>

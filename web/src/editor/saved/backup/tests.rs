@@ -63,14 +63,14 @@ fn a_fresh_profile_gets_every_key_but_the_preferences() {
 
     let merged = import(to, &export(from.values()));
     assert_eq!(to.values(), work);
-    assert_eq!((merged.documents, merged.conflicts, merged.skipped.len()), (7, 0, 0));
+    assert_eq!((merged.documents(), merged.conflicts, merged.skipped.len()), (7, 0, 0));
 }
 
 #[test]
 fn a_merge_loses_neither_side_and_a_second_one_changes_nothing() {
     let (to, file) = (profile("b"), export(profile("a").values()));
     let merged = import(to, &file);
-    assert_eq!((merged.documents, merged.conflicts), (7, 7));
+    assert_eq!((merged.documents(), merged.conflicts), (7, 7));
 
     for owner in ["a", "b"] {
         let side = profile(owner);
@@ -164,11 +164,11 @@ fn an_unedited_starter_is_no_work_on_either_side() {
 
             let mut backup = Backup::parse(&export(from.values())).unwrap();
             assert!(backup.locations().contains(&location));
-            backup.starters = vec![(location.clone(), "starter".to_owned().into())];
+            backup.starters = vec![(location.clone(), Some("starter".into()))];
             let merged = backup.merge(&to.values(), 0.0).unwrap();
             assert!(to.write_all(&merged.entries));
             assert_eq!(texts(to, &location), ["mine"]);
-            assert_eq!((merged.documents, merged.conflicts), (documents, 0));
+            assert_eq!((merged.documents(), merged.conflicts), (documents, 0));
         }
     }
 }
@@ -186,7 +186,7 @@ fn merged_sources(to: &Memory, from: &Memory, location: &Location) -> Vec<String
     let copy = Memory::new();
     copy.values.replace(to.values());
     let mut backup = Backup::parse(&export(from.values())).unwrap();
-    backup.starters = vec![(location.clone(), "the starter".to_owned().into())];
+    backup.starters = vec![(location.clone(), Some("the starter".into()))];
     assert!(copy.write_all(&backup.merge(&copy.values(), 0.0).unwrap().entries));
 
     let source = |text: String| location.source(&text.into()).to_string();
@@ -257,6 +257,93 @@ fn the_open_text_stays_if_either_time_is_unknown() {
 }
 
 #[test]
+fn a_later_text_that_may_be_a_starter_replaces_no_work() {
+    let (to, from) = (written(&TASK, "work"), written(&TASK, "unknown"));
+    let mut backup = Backup::parse(&export(from.values())).unwrap();
+    backup.starters = vec![(TASK, None)];
+    assert_eq!(backup.merge(&to.values(), 0.0).unwrap().kept, [TASK]);
+
+    let [one, two] = ["one", "two"].map(|name| Location::Stage(name.into()));
+    let (to, from) = (written(&two, "work"), written(&one, "carried"));
+    SavedDocument::open(from, one).move_to(two.clone(), "the starter", true, 0.0);
+    assert_eq!(merged_sources(to, from, &two)[0], "work");
+}
+
+#[test]
+fn a_version_says_what_has_replaced_it() {
+    let location = Location::Design(None);
+    let [oldest, to, newest] = ["oldest", "own", "newest"].map(|it| written(&location, it));
+    for from in [oldest, newest] {
+        import(to, &export(from.values()));
+    }
+    let mut document = SavedDocument::open(to, location.clone());
+    for text in ["a file", &location.starter(), "last", "own"] {
+        document.replace(text, 0.0);
+    }
+
+    let causes = document.versions.all().iter().map(|it| (&*it.text, it.cause.unwrap()));
+    assert_eq!(
+        causes.collect::<Vec<_>>(),
+        [
+            ("last", Cause::Version),
+            ("a file", Cause::Template),
+            ("newest", Cause::Text),
+            ("own", Cause::Import),
+            ("oldest", Cause::Outranked),
+        ]
+    );
+}
+
+fn undo(storage: &Memory) -> Vec<Location> {
+    let (entries, restored) = Undo::load(storage).unwrap().revert(&storage.values(), 0.0).unwrap();
+    assert!(storage.write_all(&entries) && Undo::load(storage).is_none());
+    restored
+}
+
+#[test]
+fn undo_restores_every_document_in_every_tab_and_keeps_the_imported_texts() {
+    for to in [profile("b"), Memory::new()] {
+        let (before, from) = (to.values(), profile("a"));
+        let mut tabs = locations().map(|location| SavedDocument::open(to, location));
+        let own = tabs.clone().map(|tab| tab.text().clone());
+        import(to, &export(from.values()));
+        assert!(Undo::between(&before, &to.values()).unwrap().store(to));
+        tabs.iter_mut().for_each(SavedDocument::refresh);
+
+        assert_eq!(undo(to).len(), 7);
+        for (mut tab, own) in tabs.into_iter().zip(own) {
+            tab.refresh();
+            assert_eq!(*tab.text(), own);
+            let (all, theirs) = (texts(to, &tab.location), texts(from, &tab.location));
+            assert!(all[0] == *own && all.contains(&theirs[0]), "{:?}", tab.location);
+            assert_ne!(tab.imported(), Some(Imported::Held));
+            for key in [tab.location.key(), tab.location.time_key()] {
+                assert_eq!(to.read(&key).as_ref(), before.get(&key));
+            }
+        }
+        assert_eq!(progress(&to.values()).unwrap(), progress(&before).unwrap());
+        assert_eq!(to.read("coordinator-check-lab").as_ref(), before.get("coordinator-check-lab"));
+    }
+}
+
+#[test]
+fn undo_restores_a_program_that_was_reset_whatever_was_typed_since() {
+    let solved = r#"{"source":"solved","passed":true,"edited":5}"#;
+    let released = format!(
+        r#"{{"before":{{"version":1,"solved":[],"solutions":{{"task/1/python":{solved}}}}},
+            "after":{{"version":1,"solved":[]}}}}"#
+    );
+    let current = Undo::between(&[(TASK.key(), solved.into())].into(), &Values::new());
+    for change in [released, json!(current).to_string()] {
+        let storage = written(&TASK, "the starter ");
+        storage.write(keys::LAST_CHANGE.name(), Some(&change));
+        assert_eq!(undo(storage), [TASK]);
+        assert_eq!(texts(storage, &TASK), ["solved", "the starter "]);
+        assert_eq!(storage.read(&TASK.key()).unwrap(), solved);
+    }
+}
+
+#[test]
 fn an_unedited_pattern_is_no_version() {
     let (storage, location) = (Memory::new(), Location::Design(None));
     let mut document = SavedDocument::open(storage, location.clone());
@@ -317,6 +404,10 @@ fn the_first_format_of_the_export_and_of_its_keys_is_read() {
 
     let setup = crate::editor::stored_setup::read(storage, &Location::Lab);
     assert_eq!(setup.query(), "n=2&crashes=0&duplicates=1&goal=violated&votes=all");
+
+    storage.write("coordinator-edited-lab-program", Some("1700000000000"));
+    let edited = SavedDocument::open(storage, Location::Lab).metadata.edited;
+    assert_eq!(edited.to_string(), "1700000000000");
 
     let marks = r#"{"coordinator-program-task/1/python":"free","coordinator-saga":"held"}"#;
     storage.write("coordinator-imported", Some(marks));

@@ -6,7 +6,7 @@ use coordinator_saga::{Acceptance, Settings};
 
 use super::{Offer, State};
 use crate::{
-    editor::saved::Draft,
+    editor::{saved::Draft, versions::Cause},
     pages::sagas::{check::Check, repair::Repair},
 };
 
@@ -63,6 +63,7 @@ impl State {
         let Some(source) = fix.apply(&before.source) else { return };
 
         let run = machine.findings().nth(finding).map(|finding| finding.run.clone());
+        self.saved.keep(Cause::Fix);
         self.set_source(before.name_after(&source), &source);
         self.revise(false);
         let revision = self.check.revision;

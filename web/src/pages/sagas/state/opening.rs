@@ -167,10 +167,10 @@ mod tests {
     fn imported_code_runs_only_on_request_and_shares_no_worker() {
         let (from, to) = (Memory::new(), Memory::new());
         let theirs = Draft::new("main.py", "import coordinator_saga");
-        State::load(from).update(Action::Replace(theirs.clone()));
         let mut state = State::load(to);
         state.update(Action::Paste("mine".into()));
         assert_eq!((state.is_held(), state.owner()), (false, Owner::SAGAS));
+        State::load(from).update(Action::Replace(theirs.clone()));
 
         let backup = Backup::parse(&export(from.values())).unwrap();
         assert!(to.write_all(&backup.merge(&to.values(), 0.0).unwrap().entries));
