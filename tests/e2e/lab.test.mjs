@@ -173,7 +173,7 @@ suite('the Lab', (test) => {
     await button(page, 'Back to my program').click();
     await eventually(async () => assert.match(await source(page), /commit, mine"/));
     await eventually(async () => assert.equal(await fragment(page), '#/lab/own'));
-    await open('lab.html#/lab/3pc');
+    await page.goBack();
     await button(page, 'Edit a copy').click();
     await eventually(async () => assert.equal(await editor(page).getAttribute('aria-readonly'), null));
     await eventually(async () => assert.equal(await fragment(page), '#/lab/own'));

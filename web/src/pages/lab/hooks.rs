@@ -50,12 +50,12 @@ pub(super) fn use_address(state: &Store) {
     });
 
     use_effect_with((state.own_address(), page::fragment()), move |(address, _)| {
-        let is_own_view = matches!(
-            lab::parse(&page::fragment()),
-            Opened::Nothing | Opened::Own | Opened::Text(..) | Opened::Run(..) | Opened::Stage(_)
-        );
-        if is_own_view && let Some(address) = address {
-            url.replace(address);
+        let Some(address) = address else { return };
+        match lab::parse(&page::fragment()) {
+            Opened::Nothing | Opened::Own | Opened::Stage(_) => url.replace(address),
+            // The link stays in the history.
+            Opened::Text(..) | Opened::Run(..) => url.push(address),
+            _ => {}
         }
     });
 }

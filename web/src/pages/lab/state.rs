@@ -264,11 +264,21 @@ impl State {
         }
     }
 
+    /// Closes the program of a link, with the votes and the faults of its run.
+    fn put_away(&mut self) {
+        if self.document.is_read_only() {
+            self.document.put_away();
+            let program = self.document.program.clone().unwrap_or_else(first_program);
+            self.run = Rc::new(RunState::new(&Link::new(first_run(&program))));
+            self.origin = None;
+        }
+    }
+
     fn open(&mut self, opened: Opened) {
         match opened {
-            Opened::Nothing => self.document.put_away(),
+            Opened::Nothing => self.put_away(),
             Opened::Own => {
-                self.document.put_away();
+                self.put_away();
                 self.open_own_program(false);
             }
             Opened::Text(text, setup) => {
@@ -284,7 +294,7 @@ impl State {
                 }
             }
             Opened::Stage(name) => {
-                self.document.put_away();
+                self.put_away();
                 // A link to the open stage must not restart it.
                 if self.stage.as_ref().is_none_or(|open| open.name != name) {
                     self.stage = Some(OpenStage { name, stage: None, begins: true, before: None });

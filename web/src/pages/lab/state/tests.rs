@@ -126,6 +126,18 @@ fn a_link_carries_the_text_and_the_run() {
 }
 
 #[test]
+fn the_votes_of_a_link_do_not_stay_in_the_readers_run() {
+    let own = page(template("2pc"));
+    let mut draft = Draft::of_program(own.document.program.as_ref().unwrap(), 3);
+    draft.votes[0] = own.run.run.scenario().info().outcomes[1].outcome;
+    let link = Opened::Run(Link::new(draft.build().unwrap()).into(), CheckSetup::default());
+
+    let opened = own.clone().reduce(Action::Open(link));
+    assert_ne!(opened.run.run.scenario(), own.run.run.scenario());
+    assert_eq!(opened.reduce(Action::PutAway).run.run.scenario(), own.run.run.scenario());
+}
+
+#[test]
 fn what_a_search_finds_is_shown_where_it_shows_it() {
     // Without a presumption after the restart, agreement is the first property to be violated.
     let text =
