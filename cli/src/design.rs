@@ -137,7 +137,8 @@ fn text(report: &DesignReport, verdict: CheckVerdict) -> String {
     lines.extend((1..).zip(&report.caveats).flat_map(|(number, found)| caveat(number, found)));
     if report.rules.iter().any(|it| it.result == DesignResult::Holds) {
         lines.push(format!(
-            "\n{} States searched: {}.",
+            "\n{} For ways to pass by mistake, see docs/designs.md#passing-by-mistake. \
+             States searched: {}.",
             report.scope,
             grouped(report.states as u64)
         ));

@@ -83,8 +83,7 @@ impl Design {
         };
 
         format!(
-            "The check covers every order of steps for the design's ids, {faults}{assumed}.{bounds}{livelock} \
-             For ways to pass by mistake, see docs/designs.md#passing-by-mistake."
+            "The check covers every order of steps for the design's ids, {faults}{assumed}.{bounds}{livelock}"
         )
     }
 

@@ -174,8 +174,7 @@ fn the_scope_names_only_the_faults_that_were_tried() {
     assert_eq!(
         scope,
         "The check covers every order of steps for the design's ids, with any number of timeouts, assuming \
-         `no crashes`, `no late calls` (A) and that “b” can tell whether E in B is running. \
-         For ways to pass by mistake, see docs/designs.md#passing-by-mistake."
+         `no crashes`, `no late calls` (A) and that “b” can tell whether E in B is running."
     );
 }
 

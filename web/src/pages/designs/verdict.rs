@@ -13,6 +13,7 @@ use crate::{
     editor::{on, part::Part},
     run::model::labels,
     widgets::controls::{
+        footer::manual_section_link,
         icon::{Icon, icon},
         notices::quoting,
     },
@@ -158,9 +159,9 @@ fn reasons(state: &Store, report: &DesignReport, on_line: &Callback<u32>) -> Htm
             { story(state, on_line) }
             { remarks("design-note", &report.doubts) }
             if report.result == DesignResult::Holds {
-                <p>{ quoting(&report.scope) }</p>
+                <p>{ scope(report) }</p>
             } else if report.rules.iter().any(|it| it.result == DesignResult::Holds) {
-                <details><summary>{ "Scope of the rules that hold" }</summary>{ quoting(&report.scope) }</details>
+                <details><summary>{ "Scope of the rules that hold" }</summary>{ scope(report) }</details>
             }
             { remarks("design-note", &report.notes) }
             if !report.reminders.is_empty() {
@@ -171,6 +172,11 @@ fn reasons(state: &Store, report: &DesignReport, on_line: &Callback<u32>) -> Htm
             }
         </>
     }
+}
+
+fn scope(report: &DesignReport) -> Html {
+    let link = manual_section_link("designs", "passing-by-mistake", "the ways to pass by mistake");
+    html! { <>{ quoting(&report.scope) }{ " See " }{ link }{ "." }</> }
 }
 
 fn caveat(state: &Store, (nth, caveat): (usize, &Caveat), on_line: &Callback<u32>) -> Html {
