@@ -129,7 +129,7 @@ const ATOMIC_COMMIT: FamilyInfo = FamilyInfo {
         property("AC4", "no needless abort"),
         property("AC5", "all decide once failures are repaired"),
         property("ISO", "isolation"),
-        property("FORGET", "no decision is forgotten too early"),
+        property("FORGET", "decisions are forgotten when safe"),
         property("RELEASE", "locks are eventually released"),
     ],
     promise: "all or nothing, and isolated",
