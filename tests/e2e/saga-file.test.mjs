@@ -77,7 +77,10 @@ suite('saga definitions in the Lab', (test) => {
       await select(page, 0, sound.length);
       await pasteInto(editor(page), sound.replaceAll('Hotel', 'Room'));
       await question.waitFor();
-      await page.getByText(/^saga\.json, /).first().waitFor();
+      await page
+        .getByText(/^saga\.json, /)
+        .first()
+        .waitFor();
     },
     STILL,
   );
