@@ -210,15 +210,14 @@ fn with_differences(report: &Comparison, differences: Vec<Option<String>>) -> im
         not_same_test: Option<String>,
     }
     #[derive(Serialize)]
-    struct Report<R, M, D> {
+    struct Report<R, M> {
         runs: Vec<Run<R>>,
         measures: M,
-        divergence: D,
     }
 
-    let Comparison { runs, measures, divergence } = report;
+    let Comparison { runs, measures } = report;
     let runs = runs.iter().zip(differences).map(|(run, not_same_test)| Run { run, not_same_test });
-    Report { runs: runs.collect(), measures, divergence }
+    Report { runs: runs.collect(), measures }
 }
 
 /// Replaces the outcome of each run that is not the same test with the reason.
@@ -276,16 +275,6 @@ fn words(report: &Comparison) -> String {
     if !same.is_empty() {
         lines.push("\nThe same in every run:".into());
         lines.extend(same.iter().map(|it| row(it.name, &[it.values[0].text.clone()])));
-    }
-
-    match &report.divergence {
-        Some(parted) => {
-            lines.push("\nFirst difference after the last fault:".into());
-            lines.extend((1..).zip(parted).map(|(number, it)| {
-                format!("  {number}. step {}, tick {}: {}", it.step, it.tick, it.sentence)
-            }));
-        }
-        None => lines.push("\nThe processes have the same outcomes in every run.".into()),
     }
 
     lines.join("\n") + "\n"

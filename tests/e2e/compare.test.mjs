@@ -11,7 +11,6 @@ import { suite } from './harness/suite.mjs';
 
 const CRASH = 'compare.html#/compare/2pc-coordinator-crash,3pc,paxos-commit';
 const CALM = 'compare.html#/compare/2pc-commit,3pc';
-const BLOCKED = /(p1, p2 and p3|Inventory, Payment and Shipping) are blocked\./;
 
 const pane = (page, nth) => page.getByRole('main').getByRole('region').nth(nth);
 const process = (page, nth, name) => pane(page, nth).getByRole('button', { name: new RegExp(`^Process ${name}, `) });
@@ -20,12 +19,13 @@ const details = (page, nth) => page.getByRole('group', { name: /^Details of / })
 const outcomes = (page) => page.getByRole('row', { name: /^Outcome / });
 
 suite('runs beside each other', (test) => {
-  test('says where they part, and goes there', async ({ page, open }) => {
+  test('gives each outcome and its tick', async ({ page, open }) => {
     await open(CRASH);
     await button(page, 'All measures').click();
-    const parting = details(page, 0).getByRole('button', { name: BLOCKED });
-    await parting.click();
+    await page.getByRole('row', { name: /^Tick of the outcome .*not reached.*\d+.*\d+/ }).waitFor();
+    await details(page, 0).getByRole('button', { name: /^Show step / }).click();
     await eventually(async () => assert.notEqual(await slider(page).inputValue(), '0'));
+    await slider(page).press('End');
     await cardsShow(pane(page, 0), 'Blocked');
     await outcomes(page).filter({ hasText: /undecided.*aborted.*committed/ }).waitFor();
   }, { reducedMotion: 'reduce' });
@@ -149,13 +149,10 @@ suite('runs beside each other', (test) => {
     assert.equal(await runs.count(), 3);
     await page.keyboard.press('Shift+ArrowRight');
     await eventually(async () => assert.match(await fragment(page), /[?&]at=1(&|$)/));
-    const difference = runs.nth(0).locator('.shown-parting').getByText(BLOCKED);
-    assert.equal(await difference.count(), 0, 'it is not told before it is there');
-    for (let key = 0; key < 20 && !(await difference.count()); key += 1) {
-      await page.keyboard.press('PageDown');
-      await settled(page);
-    }
-    await difference.waitFor();
+    const tick = runs.nth(1).getByText(/^Outcome reached at tick \d+$/);
+    assert.equal(await tick.count(), 0, 'it is not told before it is there');
+    await page.keyboard.press('End');
+    await tick.waitFor();
     const size = (selector) =>
       runs.locator(selector).evaluateAll((all) => {
         const sizes = all.map((element) => {
@@ -166,7 +163,7 @@ suite('runs beside each other', (test) => {
         return Math.min(...sizes);
       });
     // As for a run alone: a thirtieth of the height, and for names of processes a fortieth.
-    assert.ok((await size('.shown-parting')) >= 720 / 30);
+    assert.ok((await size('.shown-tick')) >= 720 / 30);
     const names = await size('.node-name');
     assert.ok(names >= 720 / 40, `names are ${names} px high`);
     await assertAccessible(page);

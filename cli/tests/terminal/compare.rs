@@ -22,8 +22,8 @@ fn compare_shows_that_a_coordinator_crash_blocks_2pc_but_not_3pc_or_paxos_commit
     assert_eq!(texts(&comparison, "blocked"), ["p1, p2 and p3", "no process", "no process"]);
     assert_eq!(texts(&comparison, "outcome"), ["undecided", "aborted", "committed"]);
     assert_eq!(texts(&comparison, "verdict"), ["nothing"; 3]);
-    assert_eq!(comparison["divergence"][0]["sentence"], "p1, p2 and p3 are blocked.");
-    assert_eq!(comparison["divergence"][1]["sentence"], "p1 has aborted.");
+    let ticks = texts(&comparison, "outcome_tick");
+    assert!(ticks[0] == "not reached" && ticks[1].parse::<u32>().is_ok(), "{ticks:?}");
     let differ = comparison["measures"].as_array().expect("an array").iter();
     let differ: Vec<bool> = differ.map(|it| it["differs"] == true).collect();
     assert!(differ.is_sorted_by(|one, next| one >= next), "differences come first: {differ:?}");
@@ -77,7 +77,6 @@ fn compare_prints_the_differing_measures_before_the_equal_measures() {
     let (differ, same) = heard.out.split_once("The same in every run:").expect("some is the same");
     assert!(differ.contains("Messages") && !differ.contains("Outcome"), "{}", heard.out);
     assert!(same.contains("committed"), "{}", heard.out);
-    assert!(same.contains("The processes have the same outcomes"), "{}", heard.out);
 }
 
 #[test]

@@ -1,8 +1,7 @@
-//! Compares the costs and outcomes of several runs, finds where they diverge, and aligns their
-//! steps. The comparison is most useful when all runs have the same faults.
+//! Compares the costs and outcomes of several runs, and aligns their cursors.
 //!
 //! ```
-//! use coordinator_explain::compare::{Under, as_variant, divergence, measures};
+//! use coordinator_explain::compare::{Under, as_variant, measures, outcome_tick};
 //! use coordinator_protocols::protocol::Convention;
 //! use coordinator_engine::{scenario::entry, simulate::simulate};
 //!
@@ -18,14 +17,12 @@
 //! assert_eq!(outcome.id, "outcome");
 //! assert_eq!(outcome.values[0].text(), "undecided");
 //! assert_eq!(outcome.values[1].text(), "aborted");
-//! let parted = divergence(&traces).expect("one of them blocks");
-//! assert_eq!(parted[0].sentence, "p1, p2 and p3 are blocked.");
+//! assert!(outcome_tick(traces[0]).is_none() && outcome_tick(traces[1]).is_some());
 //! ```
 
 mod absence;
 mod alignment;
 mod customer_wait;
-mod divergence;
 mod effects;
 mod fault_list;
 mod lock_time;
@@ -35,11 +32,10 @@ mod script;
 
 pub use alignment::{Cursors, Lock, aligned};
 pub use customer_wait::CustomerWait;
-pub use divergence::{Parting, divergence};
-pub use effects::first_other_effect;
+pub use effects::{Parting, first_other_effect};
 pub use fault_list::FaultList;
 pub use lock_time::{LockTimes, Period};
-pub use measures::{Measure, Value, annotated_measures, measures};
+pub use measures::{Measure, Value, annotated_measures, measures, outcome_tick};
 pub(crate) use measures::{Run, SUMMED_LOCKS, measures_of};
 pub use model_limit::ModelLimit;
 pub use script::{FaultFate, ListedFault, Side, Under, as_variant, resized, unequal_tests};

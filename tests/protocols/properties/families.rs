@@ -6,7 +6,7 @@ use coordinator_engine::{
     trace::Trace,
 };
 use coordinator_explain::{
-    compare::{Side, Under, as_variant, divergence},
+    compare::{Side, Under, as_variant},
     story::{Ending, Explanation},
 };
 use coordinator_protocols::protocol::{ProcessId, ProcessSet};
@@ -115,10 +115,9 @@ fn compared(text: &str, variant: &str) -> (Trace, Trace, Option<String>) {
 fn a_translated_crash_of_the_last_participant_does_not_postpone_the_orchestrators_crash() {
     for moment in ["just after C receives its 1st vote", "just after C's 1st log write"] {
         let first = "protocol: 2pc\nonce the 1st message from p3 to C is in flight: crash p3";
-        let (origin, saga, difference) = compared(&format!("{first}\n{moment}: crash C"), SAGA);
+        let (_, saga, difference) = compared(&format!("{first}\n{moment}: crash C"), SAGA);
 
         assert_eq!((Ending::of_run(&saga), difference), (Ending::Undecided, None), "{moment}");
-        assert!(divergence(&[&origin, &saga]).is_some(), "{moment}");
     }
 }
 

@@ -43,7 +43,6 @@ use crate::{
         conclusion::outcome_tag,
         controls::{footer::footer, help::Help, notices::notice_with},
         elsewhere::lab_link,
-        parting,
         window::use_is_wide,
     },
 };
@@ -128,7 +127,7 @@ fn SideBySide() -> Html {
     let steps = || steps(&state, &in_all, choices(&state));
     html! {
         <div class="app compare">
-            <style>{ STYLE }{ parting::STYLE }</style>
+            <style>{ STYLE }</style>
             { top_bar(&state, theme, &on_theme, &in_all) }
             <main class="comparison" tabindex="-1" style={format!("--runs:{}", state.panes.len())}>
                 if let Some(said) = &state.notice {

@@ -8,14 +8,20 @@ use coordinator_engine::{
     event::Event,
     trace::{Tick, Trace},
 };
-use coordinator_protocols::protocol::{
-    Decision, Phase, ProcessId, ProcessSet, Purpose, Work, WorkOutcome,
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{Decision, Phase, ProcessId, ProcessSet, Purpose, Work, WorkOutcome},
 };
 
-use super::{
-    Parting,
-    divergence::{cursor_at, first_difference},
-};
+/// The point at which a run diverges from the others.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Parting {
+    /// The cursor at which the difference appears. If this run lacks the effect, the cursor marks
+    /// the time at which it occurs in the other runs.
+    pub cursor: u32,
+    /// A description of the effect, or of its absence.
+    pub sentence: String,
+}
 
 /// An effect, abstracted from the names that a program gives its messages and records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -149,7 +155,7 @@ impl Strand<'_> {
 
     /// Describes the absence of an effect that other runs have at tick `at`.
     fn idle(self, trace: &Trace, at: Tick, other: Effect<'_>) -> Parting {
-        let cursor = cursor_at(trace, at);
+        let cursor = bounded(trace.steps.partition_point(|step| step.at <= at));
         let process = trace.setup.named(self.name);
         let is_up = process.is_some_and(|id| trace.snapshot(cursor).processes[id.index()].up);
 
@@ -196,6 +202,16 @@ fn heard(trace: &Trace, by: ProcessId, cursor: u32) -> ProcessSet {
         _ => None,
     };
     trace.events_until(cursor).iter().filter_map(voter).collect()
+}
+
+/// Returns the first index at which the lists differ or only some have ended, ignoring cursors.
+fn first_difference<T: PartialEq>(lists: &[Vec<(u32, T)>]) -> Option<usize> {
+    let longest = lists.iter().map(Vec::len).max()?;
+    (0..longest).find(|nth| {
+        let mut kinds = lists.iter().map(|it| it.get(*nth).map(|(_, kind)| kind));
+        let first = kinds.next();
+        kinds.any(|kind| Some(kind) != first)
+    })
 }
 
 #[cfg(test)]

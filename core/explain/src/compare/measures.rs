@@ -14,7 +14,7 @@ use coordinator_engine::{
     },
     program::SetupExt,
     snapshot::{ProcessView, Snapshot},
-    trace::Trace,
+    trace::{Tick, Trace},
 };
 use coordinator_protocols::protocol::{Convention, Decision, Ended, ProcessSet, ProtocolFamily};
 
@@ -80,7 +80,23 @@ pub fn measures(traces: &[&Trace], convention: Convention) -> Vec<Measure> {
     let runs: Vec<Run<'_>> = traces.iter().map(|trace| Run::new(trace, convention)).collect();
     let mut rows = measures_of(&runs);
     rows.retain(|row| row.id != LONGEST_LOCK || row.values.iter().any(|it| it.number().is_some()));
+
+    let tick = |run: &Run<'_>| {
+        run.outcome_tick()
+            .map_or_else(|| Value::Words("not reached".into()), |at| Value::Count(at.0))
+    };
+    let values: Vec<Value> = runs.iter().map(tick).collect();
+    let name = "Tick of the outcome";
+    rows.push(Measure { id: "outcome_tick", name, differs: !alike(&values), values });
+    // The tick follows the outcome, if both differ or neither does.
+    rows.sort_by_key(|row| (!row.differs, !matches!(row.id, "outcome" | "outcome_tick")));
     rows
+}
+
+/// Returns the tick by which every participant has decided, or every leader if participants do not
+/// decide. Returns `None` if one of them never decides, or none has to.
+pub fn outcome_tick(trace: &Trace) -> Option<Tick> {
+    Run::new(trace, Convention::RStar).outcome_tick()
 }
 
 /// Like [`measures`], but for display: a cost shows [its two parts](SplitCosts), as in
@@ -217,6 +233,26 @@ impl<'a> Run<'a> {
             made.collect()
         };
         [with(Some(Decision::Commit)), with(Some(Decision::Abort)), with(None)]
+    }
+
+    fn outcome_tick(&self) -> Option<Tick> {
+        let [committed, aborted, open] = self.decided();
+        if !open.is_empty() {
+            return None;
+        }
+
+        let mut waiting = committed.union(aborted);
+        let last = (0..self.trace.len()).find(|step| {
+            let decisions = self.trace.events_of(*step).iter();
+            let mut deciders =
+                decisions.filter_map(|event| event.new_decision().and(event.process()));
+            deciders.any(|id| {
+                let is_first = waiting.contains(id);
+                waiting.remove(id);
+                is_first && waiting.is_empty()
+            })
+        });
+        last.map(|step| self.trace.at(step + 1))
     }
 
     /// Describes the outcome: one word if it is unanimous, and the individual decisions otherwise.

@@ -6,7 +6,7 @@ use coordinator_engine::{scenario::Link, simulate::without_idle_interventions, t
 use coordinator_protocols::protocol::Convention;
 use serde::Serialize;
 
-use crate::compare::{self, FaultFate, Side, Under, divergence, measures};
+use crate::compare::{self, FaultFate, Side, Under, measures};
 
 /// A comparison of runs. Each per-run list follows the order of `runs`.
 #[derive(Clone, Debug, Serialize)]
@@ -15,9 +15,6 @@ pub struct Comparison {
     pub runs: Vec<ComparedRun>,
     /// The outcomes and costs. Rows that differ come first.
     pub measures: Vec<Measure>,
-    /// The point in each run at which the runs diverge after the last fault. Unset if they do not
-    /// diverge.
-    pub divergence: Option<Vec<Parting>>,
 }
 
 /// A run that was compared.
@@ -67,31 +64,13 @@ pub struct Value {
     pub number: Option<u32>,
 }
 
-/// The point at which a run diverges from the others.
-#[derive(Clone, Debug, Serialize)]
-pub struct Parting {
-    /// The number of steps after which the difference appears.
-    pub step: u32,
-    /// The simulated time of the difference.
-    pub tick: u32,
-    /// A description of the event, or of its absence.
-    pub sentence: String,
-}
-
 impl Comparison {
     /// Compares runs, each paired with its trace.
     pub fn new(runs: &[(Under, Trace)], convention: Convention) -> Self {
         let traces: Vec<&Trace> = runs.iter().map(|(_, trace)| trace).collect();
-        let parting = |(parting, trace): (compare::Parting, &&Trace)| Parting {
-            step: parting.cursor,
-            tick: trace.at(parting.cursor).0,
-            sentence: parting.sentence,
-        };
-        let parted = divergence(&traces);
         Self {
             runs: runs.iter().map(|(under, trace)| ComparedRun::new(under, trace)).collect(),
             measures: measures(&traces, convention).into_iter().map(Measure::from).collect(),
-            divergence: parted.map(|it| it.into_iter().zip(&traces).map(parting).collect()),
         }
     }
 }

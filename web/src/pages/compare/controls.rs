@@ -67,7 +67,7 @@ pub(super) fn steps(state: &State, in_all: &Dispatch, more: Html) -> Html {
     html! { <div class="steps">{ stepper(format!("tick {}", state.at().0), ends, in_all) }{ more }</div> }
 }
 
-/// Renders the shared slider and marks the first difference.
+/// Renders the shared slider.
 fn slider(state: &State, in_all: &Dispatch) -> Html {
     let in_all = in_all.clone();
     let oninput = Callback::from(move |event: InputEvent| {
@@ -77,21 +77,9 @@ fn slider(state: &State, in_all: &Dispatch) -> Html {
         }
     });
 
-    let parting = state.parting_row().map(|row| {
-        let thousandths = row * 1_000 / state.end().max(1);
-        format!("{}.{}%", thousandths / 10, thousandths % 10)
-    });
-
     html! {
         <div class="scrubber">
             <style>{ include_str!("slider.css") }</style>
-            if let Some(x) = parting {
-                <svg class="marks" aria-hidden="true" width="100%" height="100%">
-                    <svg {x} y="0" overflow="visible">
-                        <path class="mark mark-parting" d="M0 15V8M0 8L-5 2M0 8L5 2" />
-                    </svg>
-                </svg>
-            }
             <input type="range" min="0" max={state.end().to_string()} step="1"
                 value={state.row.to_string()} aria-label="Position in all runs"
                 aria-valuetext={format!("tick {}", state.at().0)} {oninput} />

@@ -1,7 +1,7 @@
-//! The folded section *All measures*: the final results, and each run's first difference and faults.
+//! The folded section *All measures*: the final results, and each run's faults.
 
 use coordinator_engine::fault::Nature;
-use coordinator_explain::compare::{FaultFate, Parting};
+use coordinator_explain::compare::FaultFate;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -13,12 +13,9 @@ use super::{
 use crate::{
     platform::focus,
     run::{model::labels, store::Action as RunAction},
-    widgets::{
-        controls::{
-            icon::{Icon, icon},
-            ordering::ordering,
-        },
-        parting,
+    widgets::controls::{
+        icon::{Icon, icon},
+        ordering::ordering,
     },
 };
 
@@ -47,8 +44,7 @@ pub(super) fn AllMeasures(AllMeasuresProps { state }: &AllMeasuresProps) -> Html
     });
 
     let details = |(place, pane): (usize, &Pane)| {
-        let parting = state.parted.as_ref().and_then(|parted| parted.get(place).cloned());
-        html! { <Details key={place} {place} pane={pane.clone()} {parting} dispatch={state.dispatcher()} /> }
+        html! { <Details key={place} {place} pane={pane.clone()} dispatch={state.dispatcher()} /> }
     };
 
     html! {
@@ -67,8 +63,6 @@ struct DetailsProps {
     /// The index of the run.
     place: usize,
     pane: Pane,
-    /// The run's behaviour at the first difference.
-    parting: Option<Parting>,
     dispatch: UseReducerDispatcher<State>,
 }
 
@@ -93,18 +87,9 @@ fn Details(props: &DetailsProps) -> Html {
     html! {
         <div role="group" aria-label={format!("Details of {name}")}>
             <header><h3>{ name }</h3><a href={state.address()}>{ "Open in Play" }</a></header>
-            { parted(props) }
             { faults(props) }
         </div>
     }
-}
-
-/// Renders the first difference as a button that jumps to it.
-fn parted(props: &DetailsProps) -> Html {
-    let Some(Parting { cursor, sentence }) = props.parting.clone() else { return html! {} };
-    let seen = props.pane.state.cursor >= cursor;
-    let what = format!("Step {cursor}: {sentence}");
-    parting::button(html! { what }, " First difference".into(), seen, props.seek(cursor))
 }
 
 /// The nature of a fault, its fate in a run, and its description.

@@ -10,7 +10,7 @@ pub(super) fn live_line(state: &State) -> Html {
     html! { <p class="visually-hidden" role="status" aria-live="polite">{ spoken(state) }</p> }
 }
 
-/// Describes each run's latest step, the author's note, the first difference and any missing fault.
+/// Describes each run's latest step, the author's note and any missing fault.
 /// Returns nothing during playback, when announcements would interrupt each other.
 fn spoken(state: &State) -> String {
     if state.is_playing() {
@@ -26,11 +26,7 @@ fn spoken(state: &State) -> String {
         };
         let note = Some(state.note_of(place)).filter(|note| moved && !note.is_empty());
 
-        let parted = state.parted.as_ref().map(|parted| &parted[place]);
-        let parted = parted.filter(|it| state.row_of(place, it.cursor) == state.row);
-        let parted = parted.map(|it| format!("First difference: {}", it.sentence));
-
-        let words: Vec<String> = [step, note, parted, caveat(pane)].into_iter().flatten().collect();
+        let words: Vec<String> = [step, note, caveat(pane)].into_iter().flatten().collect();
         (!words.is_empty()).then(|| format!("{}: {}", name_of(pane), words.join(" ")))
     };
 
@@ -45,7 +41,7 @@ mod tests {
     use crate::pages::compare::state::tests::noted;
 
     #[test]
-    fn notes_and_the_first_difference_are_heard_once_where_they_are_seen() {
+    fn notes_are_heard_once_where_they_are_seen() {
         let mut state = State::of(&format!("#/compare/{},3pc", noted("2pc-coordinator-crash", 4)));
         let heard = (0..=state.end()).map(|row| {
             state.stand(row);
@@ -57,8 +53,5 @@ mod tests {
             (0..heard.len()).filter(|row| heard[*row].contains(words)).collect()
         };
         assert_eq!(rows(" Look."), [state.row_of(0, 4)]);
-        assert_eq!(rows("First difference: ").first().copied(), state.parting_row());
-        let told: usize = heard.iter().map(|it| it.matches("First difference: ").count()).sum();
-        assert_eq!(told, state.panes.len());
     }
 }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_explain::compare::Parting;
+use coordinator_explain::compare::outcome_tick;
 use coordinator_protocols::{num::bounded, protocol::Level};
 use coordinator_worker::messages::CONVENTION;
 use yew::prelude::*;
@@ -15,10 +15,7 @@ use crate::{
         store::{Action as RunAction, Dispatch, Rules, State as RunState},
     },
     widgets::{
-        controls::{
-            icon::{Icon, icon},
-            notices::quoting,
-        },
+        controls::notices::quoting,
         elsewhere::lab_link,
         menu::ActionMenu,
         presentation::{Presentation, Progress},
@@ -73,8 +70,7 @@ pub(super) type OnRun = Callback<(usize, RunAction)>;
 /// Renders the runs side by side. Selection is disabled without `on_run`.
 pub(super) fn runs(state: &State, on_run: Option<&OnRun>) -> Html {
     let run = |(place, pane): (usize, &super::state::Pane)| {
-        let parting = state.parted.as_ref().and_then(|parted| parted.get(place).cloned());
-        html! { <ShownRun key={place} {place} run={pane.state.clone()} note={state.note_of(place)} {parting}
+        html! { <ShownRun key={place} {place} run={pane.state.clone()} note={state.note_of(place)}
         caveat={caveat(pane)} on_run={on_run.cloned()} /> }
     };
     html! {
@@ -91,18 +87,16 @@ struct ShownRunProps {
     /// The author's note for this step. If it is empty, the caption or the outcome is shown
     /// instead.
     note: String,
-    /// The run's behaviour at the first difference.
-    parting: Option<Parting>,
     /// The statement that the run lacks one of the faults, if it does.
     caveat: Option<String>,
     on_run: Option<OnRun>,
 }
 
-/// Renders one run, which only a presenter can break. Once reached, the first difference remains
-/// visible, unless the run lacks a fault and has to say that instead.
+/// Renders one run, which only a presenter can break. Its end has the tick of its outcome, unless the
+/// run lacks a fault and has to say that instead.
 #[component]
 fn ShownRun(props: &ShownRunProps) -> Html {
-    let ShownRunProps { run: state, note, parting, .. } = props;
+    let ShownRunProps { run: state, note, .. } = props;
     let (run, cursor) = (&state.run, state.cursor);
     let at = use_memo((run.clone(), cursor), |(run, cursor)| AtCursor::new(run, *cursor));
 
@@ -117,7 +111,10 @@ fn ShownRun(props: &ShownRunProps) -> Html {
     let rules =
         if state.screen == Screen::Present { state.rules.clone() } else { Rules::read_only() };
 
-    let parted = parting.as_ref().filter(|it| it.cursor <= cursor);
+    // A run may go wrong long after its last decision.
+    let reached = use_memo((run.clone(), cursor == run.end()), |(run, is_at_end)| {
+        if *is_at_end && !run.goes_wrong() { outcome_tick(&run.trace) } else { None }
+    });
     let caption = match cursor {
         _ if !note.is_empty() => note.clone(),
         _ if cursor == run.end() => run.explanation().outcome.clone(),
@@ -149,11 +146,8 @@ fn ShownRun(props: &ShownRunProps) -> Html {
                 <p class={classes!("shown-caption", long)}>{ caption }</p>
                 if let Some(caveat) = &props.caveat {
                     <p class="shown-caveat">{ caveat }</p>
-                } else if let Some(Parting { cursor, sentence }) = parted {
-                    <p class="shown-parting">
-                        { icon(Icon::Branch) }
-                        <span><small>{ format!("First difference, at tick {}", run.trace.at(*cursor).0) }</small>{ sentence }</span>
-                    </p>
+                } else if let Some(tick) = *reached {
+                    <p class="shown-tick">{ format!("Outcome reached at tick {}", tick.0) }</p>
                 }
             </div>
             if let Some(request) = state.menu.clone() {

@@ -9,7 +9,7 @@ use coordinator_engine::{
     trace::{Tick, Trace},
 };
 use coordinator_explain::compare::{
-    Cursors, FaultFate, Lock, Measure, Parting, Side, Under, aligned, divergence, unequal_tests,
+    Cursors, FaultFate, Lock, Measure, Side, Under, aligned, unequal_tests,
 };
 use coordinator_protocols::num::bounded;
 use yew::Reducible;
@@ -37,8 +37,6 @@ pub(crate) struct State {
     pub(crate) panes: Vec<Pane>,
     /// The outcomes and costs of the runs.
     pub(crate) measures: Rc<Vec<Measure>>,
-    /// Each run's behaviour at the first difference.
-    pub(crate) parted: Option<Rc<Vec<Parting>>>,
     /// The rows of corresponding cursors, in order.
     pub(crate) rows: Rc<Vec<Cursors>>,
     /// The index of the current row.
@@ -98,7 +96,6 @@ impl State {
             lineup: Rc::new(lineup),
             panes: vec![],
             measures: Rc::default(),
-            parted: None,
             rows: Rc::default(),
             row,
             lock,
@@ -207,13 +204,6 @@ impl State {
         waits.max().unwrap_or(0) * 2 / 3
     }
 
-    /// Returns the first row at which the runs differ.
-    pub(crate) fn parting_row(&self) -> Option<usize> {
-        let parted = self.parted.as_ref()?;
-        let rows = parted.iter().enumerate().map(|(run, it)| self.row_of(run, it.cursor));
-        rows.min()
-    }
-
     /// Returns the first row at which `run` reaches `cursor`.
     pub(crate) fn row_of(&self, run: usize, cursor: u32) -> usize {
         self.rows.partition_point(|cursors| cursors[run] < cursor).min(self.end())
@@ -264,7 +254,6 @@ impl State {
 
         let traces: Vec<&Trace> = self.panes.iter().map(|it| &it.state.run.trace).collect();
         self.measures = Rc::new(measures(&traces));
-        self.parted = divergence(&traces).map(Rc::new);
         self.front = self.front.min(self.panes.len() - 1);
         self.align();
     }

@@ -97,9 +97,6 @@ fn differences(state: &State, differ: &[&Measure]) -> Html {
             if unended {
                 <p class="about">{ "A duration marked with a plus sign (+) was still increasing when the simulation stopped." }</p>
             }
-            if state.parted.is_none() {
-                <p class="about">{ "Each process has the same outcome in every run." }</p>
-            }
         </>
     }
 }

@@ -74,7 +74,7 @@ pub(super) fn model(state: &Store) -> Html {
     }
 }
 
-/// Renders one run's behaviour at the first difference, and its consequence.
+/// Renders one run's behaviour at the first difference, and its outcome.
 fn parted(state: &Store, name: &str, both: &ModelRun, place: usize) -> Html {
     let name = html! { <strong>{ labels::capitalized(name) }{ ": " }</strong> };
     let Some(parted) = &both.parted else {
@@ -82,18 +82,11 @@ fn parted(state: &Store, name: &str, both: &ModelRun, place: usize) -> Html {
     };
 
     let Parting { cursor, sentence } = &parted[place];
-    let later = both.came_to.as_ref().map(|came_to| {
-        let Parting { cursor: then, sentence } = &came_to[place];
-        format!("{}: {sentence}", if then > cursor { "Later" } else { "By then" })
-    });
+    let run = [&state.run.run, &both.run][place];
+    let outcome = format!("In the end: {}", run.explanation().outcome);
     let onclick = on(state, Action::ShowParting);
     let is_seen = both.cursors[place] >= *cursor;
-    parting::button(
-        html! { <>{ name }{ sentence }</> },
-        later.unwrap_or_default(),
-        is_seen,
-        onclick,
-    )
+    parting::button(html! { <>{ name }{ sentence }</> }, outcome, is_seen, onclick)
 }
 
 /// Marks the first difference in a diagram.

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use coordinator_engine::{fault::Nature, program::Program};
 use coordinator_explain::compare::{
-    Cursors, FaultFate, Lock, Parting, Side, Under, aligned, divergence, first_other_effect,
+    Cursors, FaultFate, Lock, Parting, Side, Under, aligned, first_other_effect,
 };
 
 use super::state::with_votes_of;
@@ -32,8 +32,6 @@ pub(crate) struct ModelRun {
     pub(crate) absent: Vec<(String, String)>,
     /// The first difference in behaviour, as seen in each run.
     pub(crate) parted: Option<[Parting; 2]>,
-    /// The difference in outcome, as seen in each run.
-    pub(crate) came_to: Option<[Parting; 2]>,
     /// The user's run.
     own: Rc<Run>,
     /// The rows of corresponding cursors.
@@ -61,13 +59,11 @@ impl ModelRun {
         });
 
         let traces = sides.map(|side| side.trace);
-        let both = |parted: Option<Vec<Parting>>| parted.and_then(|it| it.try_into().ok());
         Some(Self {
             name: model.name,
             cursors: [0; 2],
             absent: absent.collect(),
-            parted: both(first_other_effect(&traces)),
-            came_to: both(divergence(&traces)),
+            parted: first_other_effect(&traces).and_then(|both| both.try_into().ok()),
             own: own.clone(),
             rows: Rc::new(aligned(&sides, Lock::Time)),
             run: run.clone(),
