@@ -310,7 +310,9 @@ impl Client<'_> {
     fn total(&self) -> Option<(u8, i64, i64)> {
         let skew = self.suffered(Anomaly::ReadSkew)?;
         let all = &self.transaction.statements;
-        let other = skew.other_key.filter(|key| *key != skew.key)?;
+        let other = skew
+            .other_key
+            .filter(|key| *key != skew.key && self.facts.can_add([skew.key, *key]))?;
         let read = |key| {
             all.iter()
                 .position(|statement| statement.key == Some(key) && statement.verb != Verb::Write)

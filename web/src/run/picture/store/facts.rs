@@ -53,6 +53,15 @@ impl<'a> Facts<'a> {
         known.map_or_else(|| "?".into(), |(key, value)| key.format(value))
     }
 
+    /// Returns whether the total of two keys means something: both are money, or the script adds them.
+    pub(super) fn can_add(&self, keys: [u8; 2]) -> bool {
+        let workload = &self.history.workload;
+        keys.iter().all(|key| workload.key(*key).is_some_and(|key| key.is_money()))
+            || workload
+                .checked_total()
+                .is_some_and(|added| keys.iter().all(|key| added.contains(key)))
+    }
+
     /// Returns the anomalies of one kind so far.
     pub(super) fn all(&self, anomaly: Anomaly) -> impl Iterator<Item = &Occurrence> {
         self.anomalies.iter().filter(move |occurrence| occurrence.anomaly == anomaly)

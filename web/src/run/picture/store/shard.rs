@@ -182,7 +182,8 @@ impl Shard<'_> {
     /// Returns a key of a write skew, the sum of both rows, and the sum that every serial order
     /// gives instead.
     fn total(&self) -> Option<(u8, i64, i64)> {
-        let [first, second] = self.skewed()?;
+        let [first, second] =
+            self.skewed().filter(|rows| self.facts.can_add(rows.map(|row| row.key)))?;
         let actual = first.current().value?.checked_add(second.current().value?)?;
         let expected = self
             .facts

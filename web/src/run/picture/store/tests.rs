@@ -114,6 +114,19 @@ fn every_other_anomaly_and_failure_is_visible() {
 }
 
 #[test]
+fn items_are_never_added_to_dollars() {
+    let sale = "r(stock) r(cash) w(stock = stock - 1) w(cash = cash + 30)";
+    for transactions in [
+        format!("T1: {sale}; T2: {sale}"),
+        format!("T1: {sale}; T2: r(stock) r(cash); order: T2 T1 T1 T1 T1 T1 T2 T2"),
+    ] {
+        let script = format!("stock = 5; cash = $100; {transactions}");
+        let words = frames(&scripted("kv-read-committed", 1, &script)).concat().join(" ");
+        assert!(!words.contains("Total") && !words.contains("transfer"), "{words}");
+    }
+}
+
+#[test]
 fn a_fix_shows_the_total_that_was_wrong() {
     for (id, words) in [
         ("kv-write-skew", "Total of both $50"),
