@@ -22,6 +22,9 @@ use crate::{
 const ORDER: [Kind; 6] =
     [Kind::Concept, Kind::Interview, Kind::Task, Kind::Mistake, Kind::Challenge, Kind::Reference];
 
+/// The page whose subsections each compare some protocols.
+const COMPARISONS: &str = "comparison";
+
 /// Builds the index of all pages and runs.
 pub(crate) fn of(pages: &[(Page, Body)], manual: &Manual) -> Directory {
     let in_order = ORDER
@@ -40,6 +43,7 @@ pub(crate) fn of(pages: &[(Page, Body)], manual: &Manual) -> Directory {
     let sections: Vec<_> = catalogue
         .flat_map(symptoms::entries)
         .chain(sheets)
+        .chain(pages.iter().filter(|(page, _)| page.slug == COMPARISONS).flat_map(of_comparisons))
         .chain(manual::search::entries(manual))
         .collect();
     // The manual also writes the titles of pages in italics, but those must find the pages.
@@ -80,6 +84,18 @@ fn of_page<'a>(page: &'a Page, body: &'a Body) -> Found<'a> {
         (Part::Body, words),
     ];
     (entry, names.chain(rest).collect())
+}
+
+fn of_comparisons((page, body): &(Page, Body)) -> impl Iterator<Item = manual::search::Found> {
+    body.sections.iter().filter(|section| !section.is_main).map(|section| {
+        let entry = Entry {
+            kind: page.kind.noun().into(),
+            address: format!("learn/{}#{}", page.address(), section.id),
+            title: section.words.clone(),
+            about: "When to choose which, and what each costs.".into(),
+        };
+        (entry, vec![(Part::Name, section.words.clone()), (Part::Title, section.words.clone())])
+    })
 }
 
 fn of_run<'a>(run: &'static Run) -> Found<'a> {

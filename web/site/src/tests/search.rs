@@ -38,6 +38,9 @@ fn spelling_slips_and_whole_questions_are_forgiven() {
         ("hierarchical 2PC", "concepts/2pc"),
         ("2PC state diagram", "tasks/two-phase-commit"),
         ("how long does 2PC take", "concepts/delay"),
+        ("XA, a saga or an outbox?", "comparison.html#xa-a-saga-or-an-outbox"),
+        ("how do I write my own transactions", "scripts.html#write-a-script"),
+        ("how many messages does 3PC need", "concepts/message-complexity"),
     ] {
         assert!(first(query).contains(page), "{query}: {}", first(query));
     }
