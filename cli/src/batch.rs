@@ -63,7 +63,7 @@ struct Seeds {
 #[derive(Serialize)]
 struct Summary {
     protocol: &'static str,
-    name: &'static str,
+    name: String,
     latency: String,
     runs: u32,
     /// One entry for each of `statistics.fates`.
@@ -197,7 +197,7 @@ impl Summary {
         let variant = scenario.info().variant_of(&scenario.options);
         Ok(Self {
             protocol: variant.id,
-            name: variant.name,
+            name: scenario.variant_title(),
             latency: scenario.environment.latency.to_string(),
             runs: tally.runs,
             fates: fates.iter().map(|(fate, group)| share(Some(fate.id()), None, *group)).collect(),

@@ -30,6 +30,18 @@ suite('many runs', (test) => {
     await page.getByRole('button', { name: /^Run: 3PC/ }).waitFor();
   });
 
+  test('come back after a counted run, even if they were asked for during playback', async ({ page, open }) => {
+    await open('compare.html#/compare/2pc-commit,3pc?at=0');
+    await button(page, 'Play').click();
+    await button(page, 'Many runs').click();
+    await played(page, '2,000');
+    await eventually(async () => assert.match(await fragment(page), /runs=1000/));
+    await ending(page, '3PC', /% went wrong$/).click();
+    await page.getByRole('button', { name: /^Run: 3PC/ }).waitFor();
+    await page.goBack();
+    await ending(page, '3PC', /% went wrong$/).waitFor();
+  });
+
   test('are played and opened with the keyboard alone', async ({ page, open }) => {
     await open(PAIR);
     await played(page, '2,000');

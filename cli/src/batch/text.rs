@@ -13,7 +13,7 @@ const UNEQUAL: &str =
 impl Report {
     pub(super) fn text(&self) -> String {
         let Seeds { from, to } = self.seeds;
-        let named: Vec<_> = self.runs.iter().map(|runs| (runs.name, &runs.statistics)).collect();
+        let named: Vec<_> = self.runs.iter().map(|runs| (&*runs.name, &runs.statistics)).collect();
         let mut lines = vec![
             if self.are_unequal { UNEQUAL.into() } else { headline(&named) },
             format!("\nSeeds {from} to {}, {} runs per column.", to - 1, to - from),

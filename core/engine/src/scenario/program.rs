@@ -53,6 +53,14 @@ impl Draft {
         self.program.as_ref().map_or_else(|| self.protocol.info(), Program::info)
     }
 
+    /// Returns the name of the variant, followed by each mistake of a built-in protocol.
+    pub fn variant_title(&self) -> String {
+        match self.program {
+            Some(_) => self.info().variant_of(&self.options).name.into(),
+            None => self.protocol.title(self.options),
+        }
+    }
+
     /// Returns whether the options let a participant start the commit, instead of the coordinator.
     /// The result is false for a user's program, whose options can mean anything.
     pub fn participant_starts(&self) -> bool {

@@ -51,7 +51,7 @@ impl Fate {
             Self::Committed => ended.commit,
             Self::Aborted => ended.abort,
             Self::Mixed => "some transactions succeeded",
-            Self::Undecided => ended.open,
+            Self::Undecided => ended.idle,
             Self::Limited => "at a model limit",
             Self::Waiting => "left waiting",
             Self::Wrong => "went wrong",

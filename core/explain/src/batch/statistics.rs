@@ -129,14 +129,12 @@ pub fn headline(protocols: &[(&str, &Statistics)]) -> String {
 /// from one of the `names` or have a warning in brackets. Equal names get their position.
 fn label(name: &str, position: usize, names: &[&str]) -> String {
     let stem = name.split_once(", ").map_or(name, |(stem, _)| stem);
-    let relatives = names.iter().filter(|other| other.starts_with(stem));
-    if relatives.clone().filter(|other| **other == name).count() > 1 {
-        format!("{stem} ({position})")
-    } else if stem != name && (relatives.count() > 1 || name.ends_with(')')) {
-        format!("“{name}”")
-    } else {
-        stem.into()
-    }
+    let has_relative = names.iter().any(|other| other.starts_with(stem) && *other != name);
+    let is_whole = stem != name && (has_relative || name.contains('('));
+    let label = if is_whole { format!("“{name}”") } else { stem.into() };
+
+    let namesakes = names.iter().filter(|other| **other == name);
+    if namesakes.count() > 1 { format!("{label} ({position})") } else { label }
 }
 
 #[cfg(test)]
@@ -162,6 +160,15 @@ mod tests {
         let run = Scenario::from_text("protocol: saga-orchestrated\nat tick 30: crash O").unwrap();
         let fates = of_scenario(&run).fates;
         assert!(fates.contains_key(&Fate::Waiting), "{fates:?}");
+    }
+
+    #[test]
+    fn a_saga_that_stops_before_its_first_step_is_named_apart_from_one_that_waits() {
+        let run =
+            Scenario::from_text("protocol: saga-orchestrated\nafter step 1: crash O").unwrap();
+        let fates = of_scenario(&run).fates;
+        let names: Vec<_> = fates.keys().map(|fate| fate.name(run.info().ended())).collect();
+        assert_eq!(names, ["stopped without effect"]);
     }
 
     #[test]
@@ -198,6 +205,10 @@ mod tests {
         assert_eq!(
             headline(&[("A", &blocked), ("A", &wrong)]),
             "Only A (2) went wrong. A (1) waited most often."
+        );
+        assert_eq!(
+            headline(&[("A, b (c) · d", &calm), ("A, b (c) · d", &wrong)]),
+            "Only “A, b (c) · d” (2) went wrong."
         );
         assert!(
             headline(&[("A", &blocked), ("B", &blocked)]).ends_with("A and B were left waiting.")

@@ -22,8 +22,8 @@ pub struct Comparison {
 pub struct ComparedRun {
     /// The id of the variant.
     pub protocol: &'static str,
-    /// The display name.
-    pub name: &'static str,
+    /// The display name, with the run's mistakes.
+    pub name: String,
     /// The faults, repairs and changes of order.
     pub faults: Vec<Fault>,
     /// A link to the run.
@@ -91,7 +91,7 @@ impl ComparedRun {
         let link = Link { check: Some(effective.digest()), ..Link::new(effective.scenario) };
         Self {
             protocol: variant.id,
-            name: variant.name,
+            name: under.scenario.variant_title(),
             faults: under.faults.iter().zip(fates).map(fault).collect(),
             link: link.address(),
         }

@@ -52,6 +52,8 @@ pub struct Ended {
     pub commit: &'static str,
     pub abort: &'static str,
     pub open: &'static str,
+    /// The words for a run without an outcome in which no process is left waiting.
+    pub idle: &'static str,
 }
 
 /// A property that runs are judged by.
@@ -109,8 +111,14 @@ impl Decision {
     }
 }
 
-const COMMITTED: Ended = Ended { commit: "committed", abort: "aborted", open: "undecided" };
-const COMPLETED: Ended = Ended { commit: "completed", abort: "compensated", open: "not ended" };
+const COMMITTED: Ended =
+    Ended { commit: "committed", abort: "aborted", open: "undecided", idle: "undecided" };
+const COMPLETED: Ended = Ended {
+    commit: "completed",
+    abort: "compensated",
+    open: "not ended",
+    idle: "stopped without effect",
+};
 
 const fn property(id: &'static str, name: &'static str) -> PropertyInfo {
     PropertyInfo { id, name }

@@ -370,7 +370,11 @@ impl Reducible for State {
                 next.stand_at(time);
             }
             Action::Diagram(diagram) => next.diagram = diagram,
-            Action::Batch(settings) => next.batch = Some(settings.fitted(next.lineup.runs())),
+            Action::Batch(settings) => {
+                // Playback would hold back the URL, to which Back returns from a counted run.
+                next.go(next.row);
+                next.batch = Some(settings.fitted(next.lineup.runs()));
+            }
             Action::Front(place) => next.front = place.min(next.panes.len() - 1),
             Action::Title(title) => next.change(|lineup| {
                 lineup.set_title(&title).map_err(|why| labels::sentence(&why.to_string()))?;

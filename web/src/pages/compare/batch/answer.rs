@@ -15,11 +15,11 @@ use crate::{
 
 /// Renders the answer. `caveats` has an entry for each protocol.
 pub(super) fn answer(counts: &Counts, caveats: &[Option<String>]) -> Html {
-    let rows = counts.protocols.iter().zip(caveats);
+    let rows = counts.protocols.iter().zip(counts.names()).zip(caveats);
     html! {
         <div class="batch-answer">
             <h3>{ sentence(counts, caveats) }</h3>
-            { for rows.map(|(protocol, caveat)| row(protocol, caveat.as_deref())) }
+            { for rows.map(|((protocol, name), caveat)| row(protocol, &name, caveat.as_deref())) }
             { legend(&counts.protocols) }
         </div>
     }
@@ -27,8 +27,9 @@ pub(super) fn answer(counts: &Counts, caveats: &[Option<String>]) -> Html {
 
 /// Returns the headline, which ranks the protocols only if each has had runs of the same test.
 pub(super) fn sentence(counts: &Counts, caveats: &[Option<String>]) -> String {
-    let named: Vec<_> =
-        counts.protocols.iter().map(|protocol| (protocol.name(), &protocol.statistics)).collect();
+    let names = counts.names();
+    let statistics = counts.protocols.iter().map(|protocol| &protocol.statistics);
+    let named: Vec<_> = names.iter().map(String::as_str).zip(statistics).collect();
     if counts.running {
         "Simulating…".into()
     } else if named.iter().any(|(_, statistics)| statistics.tally.runs == 0) {
@@ -40,7 +41,7 @@ pub(super) fn sentence(counts: &Counts, caveats: &[Option<String>]) -> String {
     }
 }
 
-fn row(protocol: &Counted, caveat: Option<&str>) -> Html {
+fn row(protocol: &Counted, name: &str, caveat: Option<&str>) -> Html {
     let Counted { like, runs, statistics, .. } = protocol;
     let setup = like.setup();
     let machines: BTreeSet<_> = setup.processes.iter().map(|process| process.host).collect();
@@ -49,8 +50,8 @@ fn row(protocol: &Counted, caveat: Option<&str>) -> Html {
         .find_map(|(fate, words)| Some((statistics.fates.get(&fate)?.seed, words)));
 
     html! {
-        <div class="fates" role="group" aria-label={protocol.name()}>
-            <p><b>{ protocol.name() }</b>{ " " }<small>{ count(machines.len(), "machine", "machines") }</small></p>
+        <div class="fates" role="group" aria-label={name.to_owned()}>
+            <p><b>{ name }</b>{ " " }<small>{ count(machines.len(), "machine", "machines") }</small></p>
             <div class="fate-bar">{ for statistics.fates.iter().map(|(fate, group)| segment(protocol, *fate, *group)) }</div>
             if let Some((seed, words)) = worst {
                 <a href={format!("{}{AUTOPLAY}", runs.address(seed))}>{ words }</a>

@@ -18,9 +18,10 @@ use crate::{pages::compare::table::column_head, platform::focus, run::model::lab
 pub(super) fn results(counts: &Counts, caveats: &[Option<String>]) -> Html {
     let protocols = &counts.protocols;
     let folded = |title: &'static str, rows: Html| {
-        let heads = protocols.iter().zip(caveats).map(|(protocol, caveat)| {
-            column_head(protocol.name(), caveat.as_deref().or(protocol.initiator.as_deref()))
-        });
+        let heads =
+            protocols.iter().zip(counts.names()).zip(caveats).map(|((protocol, name), caveat)| {
+                column_head(&name, caveat.as_deref().or(protocol.initiator.as_deref()))
+            });
         html! {
             <details>
                 <summary>{ title }</summary>

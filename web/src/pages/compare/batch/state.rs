@@ -15,6 +15,7 @@ use coordinator_worker::messages::{CONVENTION, Reply, Unread};
 use yew::{AttrValue, Reducible};
 
 use crate::{
+    pages::compare::name_with_changes,
     platform::worker::Answer,
     routes::compare::settings::Settings,
     run::model::{
@@ -43,6 +44,8 @@ pub(crate) struct Counts {
 pub(crate) struct Counted {
     /// The base run from the comparison.
     pub(crate) like: Scenario,
+    /// The name of the variant, with its mistakes and changed rules.
+    name: String,
     /// The link code of the base run with the batch's latency.
     pub(crate) link: String,
     /// The source of individual runs.
@@ -95,14 +98,10 @@ impl Counted {
             .and_then(|batch| batch.with_machine_faults(settings.machine_faults));
         let batch = batch.expect("form and address keep the rates within their bounds");
         let runs = Rc::new(Runs { batch, verdict: OnceCell::new(), addresses: RefCell::default() });
-        let initiator = initiator::note(&Run::of(&like));
+        let base = Run::of(&like);
+        let (name, initiator) = (name_with_changes(&base), initiator::note(&base));
         let link = Link::new(run).code();
-        Self { like, link, runs, statistics: Statistics::default(), initiator, failed: None }
-    }
-
-    /// Returns the name of the variant.
-    pub(crate) fn name(&self) -> &'static str {
-        self.like.info().variant_of(&self.like.options).name
+        Self { like, name, link, runs, statistics: Statistics::default(), initiator, failed: None }
     }
 }
 
@@ -129,6 +128,15 @@ impl Runs {
 }
 
 impl Counts {
+    /// Returns the name of each protocol. Equal names get their position.
+    pub(super) fn names(&self) -> Vec<String> {
+        let name = |(position, Counted { name, .. }): (usize, &Counted)| {
+            let namesakes = self.protocols.iter().filter(|other| other.name == *name);
+            if namesakes.count() > 1 { format!("{name} ({position})") } else { name.clone() }
+        };
+        (1..).zip(&self.protocols).map(name).collect()
+    }
+
     /// Encodes the results so far, unless there are none or some runs could not be simulated.
     pub(super) fn packed(&self) -> Option<String> {
         let statistics: Vec<_> = self.protocols.iter().map(|it| &it.statistics).collect();
@@ -278,7 +286,7 @@ mod tests {
         let protocols = opened("#/compare/");
         let wrong = protocols.iter().map(|protocol| {
             (
-                protocol.name(),
+                protocol.name.as_str(),
                 protocol.runs.batch.statistics(0..100).fates.contains_key(&Fate::Wrong),
             )
         });
@@ -286,6 +294,29 @@ mod tests {
             wrong.collect::<Vec<_>>(),
             [("2PC", false), ("3PC, elected termination", true), ("Paxos Commit", false)]
         );
+    }
+
+    #[test]
+    fn each_bar_has_a_name_of_its_own_with_its_mistake() {
+        let names = |url| Counts { protocols: opened(url), ..Counts::default() }.names();
+        assert_eq!(
+            names("#/compare/2pc-commit,m14-no-inbox"),
+            ["2PC", "Saga, choreographed, handle a repeated event again (a mistake)"]
+        );
+        assert_eq!(names("#/compare/2pc-commit,3pc-commit,2pc-abort")[2], "2PC (3)");
+    }
+
+    #[test]
+    fn asking_for_a_batch_ends_the_playback_that_holds_back_the_url() {
+        use crate::{
+            pages::compare::state::{Action, State},
+            run::store::Action as RunAction,
+        };
+
+        let playing =
+            Rc::new(State::of("#/compare/2pc-commit,3pc")).reduce(Action::All(RunAction::Play));
+        let settings = playing.batch_settings();
+        assert!(playing.is_playing() && !playing.reduce(Action::Batch(settings)).is_playing());
     }
 
     /// The links come from a build without partitions.
