@@ -223,6 +223,18 @@ suite('the outcome', (test) => {
   );
 
   test(
+    'a copy that reaches a busy service is called too early, and a later one charges twice without an inbox',
+    async ({ page, open }) => {
+      await open('#/play/1ilTARAQAEnNhZ2EtY2hvcmVvZ3JhcGhlZAIDAgoFAQIBAAIBAgEADvTvw_IH@999');
+      await outcome(page).getByText(/The copy came too early/).waitFor();
+      await button(outcome(page), 'Deliver the copy later').click();
+      await page.keyboard.press('End');
+      await stage(page).getByText('$30 + $30').waitFor();
+    },
+    STILL,
+  );
+
+  test(
     'the conclusion names the safeguard of a run, and defines the term in a tooltip',
     async ({ page, open }) => {
       await open('#/play/saga-events-outbox@999');

@@ -1,7 +1,10 @@
 //! The variants that the site offers.
 
 use coordinator_engine::scenario::{Draft, Scenario};
-use coordinator_protocols::protocol::{ProtocolFamily, ProtocolInfo, Variant};
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{ProtocolFamily, ProtocolInfo, Variant},
+};
 
 /// The variant that the site means by Paxos Commit.
 pub(crate) const PAXOS_COMMIT: &str = "paxos-commit-replicated";
@@ -23,16 +26,30 @@ pub(crate) fn offered(info: &ProtocolInfo) -> impl Iterator<Item = &'static Vari
     info.variants.iter().filter(|variant| offered_for(variant.id) == variant.id)
 }
 
-/// Gives a saga the mistake of the saga in the other style that it replaces, if both can make it.
+/// Gives a run the mistake of the run that it replaces, if it can make that too. Choosing a run's
+/// own variant again is the way to remove its mistake.
 pub(crate) fn with_mistake_of(replaced: &Scenario, mut draft: Draft) -> Draft {
-    let info = draft.protocol.info();
-    if info.family == ProtocolFamily::Saga
-        && draft.protocol != replaced.protocol
-        && let Some(made) = replaced.protocol.mistakes(replaced.options).next()
-        && let Some((choice, _)) = (1..).zip(info.mistakes).find(|(_, known)| known.id == made.id)
-        && let Some(option) = info.option("mistake")
+    let (old, new) = (replaced.protocol, draft.protocol);
+    let info = new.info();
+    let is_relative = if old == new {
+        let variant = |options| info.variant_of(&new.without_mistakes(options)).id;
+        variant(replaced.options) != variant(draft.options)
+    } else {
+        info.family == ProtocolFamily::Saga
+    };
+
+    if is_relative
+        && replaced.program.is_none()
+        && !new.makes_mistake(draft.options)
+        && let Some(made) =
+            old.named_mistakes().find(|known| replaced.options.get(known.option) == known.wrong)
+        && let Some(same) = new.named_mistakes().find(|known| known.info.id == made.info.id)
     {
-        draft.options.set(option, choice);
+        let mut options = draft.options;
+        options.set(same.option, same.wrong);
+        if (info.check)(&options, bounded(draft.votes.len())).is_ok() {
+            draft.options = options;
+        }
     }
     draft
 }

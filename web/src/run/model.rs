@@ -7,6 +7,7 @@ pub(crate) mod caption;
 pub(crate) mod check_names;
 pub(crate) mod commit_cost;
 pub(crate) mod cost_curves;
+pub(crate) mod early_copy;
 pub(crate) mod fault_label;
 pub(crate) mod fault_matrix;
 pub(crate) mod headline;

@@ -20,7 +20,7 @@ use crate::{
         use_twins::use_twins,
     },
     run::{
-        model::{labels, run::Run},
+        model::{early_copy::EarlyCopy, labels, run::Run},
         store::{Action, Dispatch},
     },
     widgets::{rich_text::with_whole_amounts, twins, window::show_picture},
@@ -145,7 +145,13 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
         Poll::Pending => None,
     };
 
-    let warning = use_analysis(run, offers_everything, Safeguard::observed);
+    let warning = use_analysis(run, offers_everything, |trace| {
+        let early = EarlyCopy::of(trace).map(|copy| copy.sentence);
+        Safeguard::observed(trace)
+            .into_iter()
+            .chain(early)
+            .reduce(|all, next| format!("{all} {next}"))
+    });
     let (question, room) = match use_twins(run, offers_everything) {
         Poll::Ready(Some(pair)) => (twins::question(&pair, &props.dispatch), MAX_BUTTONS - 1),
         _ => (html! {}, MAX_BUTTONS),

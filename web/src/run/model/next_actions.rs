@@ -15,7 +15,10 @@ use coordinator_explain::{
 use coordinator_protocols::protocol::{ProcessId, ProtocolFamily, Role, Setup};
 
 use super::{fault_label::namesake, markers::MarkerKind, run::Run};
-use crate::routes::{self, variants::PAXOS_COMMIT};
+use crate::routes::{
+    self,
+    variants::{PAXOS_COMMIT, with_mistake_of},
+};
 
 /// The maximum number of repairs to offer.
 pub(crate) const MAX_REPAIRS: usize = 2;
@@ -136,7 +139,7 @@ pub(crate) fn in_another_protocol(run: &Run) -> Option<(String, Scenario)> {
 fn carried_to(scenario: &Scenario, variant: &str) -> Option<(Ending, Scenario)> {
     let choices =
         as_variant(scenario, variant).filter(|other| other.protocol != scenario.protocol)?;
-    with_same_faults(scenario, &choices)
+    with_same_faults(scenario, &with_mistake_of(scenario, choices))
 }
 
 fn with_same_faults(scenario: &Scenario, choices: &Draft) -> Option<(Ending, Scenario)> {

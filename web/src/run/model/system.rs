@@ -236,7 +236,7 @@ fn without_idle_heals(mut edited: Edited) -> Edited {
 }
 
 /// Converts a run to a variant with that variant's own options, so that it costs the same however
-/// it was reached. A saga keeps its mistake in the other style, if that can make it too.
+/// it was reached. It keeps its mistake if that variant can make it too.
 fn in_variant(scenario: &Scenario, id: &str) -> Option<Draft> {
     let (protocol, variant) = ProtocolId::variant(id)?;
     let options = protocol.info().options_of(variant);
@@ -291,7 +291,8 @@ mod tests {
             for (label, change) in Variants::of(&run, family).entries {
                 let Some(change) = change else { continue };
                 let variants = Variants::of(&after(&run, change), family);
-                assert_eq!(variants.entries[variants.chosen].0, label);
+                let chosen = &variants.entries[variants.chosen].0;
+                assert_eq!(chosen.trim_end_matches(", with a mistake"), label);
             }
         }
     }
@@ -355,6 +356,22 @@ mod tests {
         {
             let run = after(&library(id), Change::Variant(variant));
             assert!(!run.scenario().protocol.makes_mistake(run.scenario().options), "{id}");
+        }
+    }
+
+    #[test]
+    fn a_mistake_follows_its_run_to_each_other_variant_that_can_make_it() {
+        for (id, variant, mistake) in [
+            ("m14-no-inbox", "saga-choreographed-bus", Some("M14")),
+            ("m18", "checkout", Some("M18")),
+            ("m2-commit-before-force", "2pc-pa", Some("M2")),
+            ("m6-no-collecting-record", "2pc-pa", None),
+            ("checkout-no-lock", "saga-orchestrated", None),
+            ("checkout-no-lock", "checkout", None),
+        ] {
+            let run = after(&library(id), Change::Variant(variant));
+            let mut mistakes = run.scenario().protocol.mistakes(run.scenario().options);
+            assert_eq!(mistakes.next().map(|made| made.id), mistake, "{id} as {variant}");
         }
     }
 

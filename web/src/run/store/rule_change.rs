@@ -98,8 +98,11 @@ impl State {
             return self.edit(scenario, left_out);
         }
 
-        let kept: Vec<_> = scenario.protocol.mistake_names(scenario.options).collect();
-        let removed = old.protocol.mistake_names(old.options).find(|name| !kept.contains(name));
+        // The same mistake can have another name in another protocol.
+        let kept: Vec<_> =
+            scenario.protocol.mistakes(scenario.options).map(|made| made.id).collect();
+        let mut mistakes = old.protocol.mistaken_settings(old.options);
+        let removed = mistakes.find(|made| !kept.contains(&made.info.id)).map(|made| made.name);
         let trail = Trail::of(&run, &self.history);
         let changes_rules = old.protocol == scenario.protocol && old.options != scenario.options;
 

@@ -16,7 +16,7 @@ use crate::{
     platform::{focus, media::reduced_motion, page},
     routes,
     run::{
-        model::{next_actions, run::Run, system::Family},
+        model::{early_copy::EarlyCopy, next_actions, run::Run, system::Family},
         store::Action,
     },
     widgets::{copy_sql::CopySql, panels::rules::show_line, window::show_picture},
@@ -177,6 +177,9 @@ fn everything(
         return all;
     }
 
+    if let Some(EarlyCopy { cursor, delay, .. }) = EarlyCopy::of(&run.trace) {
+        all.push(("Deliver the copy later".into(), inject(cursor, delay)));
+    }
     // A crash would distract from the fix of an anomaly.
     if run.explanation().anomaly.is_none()
         && let Some((id, cursor)) = next_actions::first_crash(run)

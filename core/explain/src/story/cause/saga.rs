@@ -225,7 +225,17 @@ fn rank_if_wrong(trace: &Trace, fact: &Fact<'_>, reason: SagaReason) -> Option<u
     let is_repeat = |name| {
         let SagaReason::Repeated { place, compensation } = reason else { return false };
         let call = if compensation { Call::Compensation } else { Call::Step };
-        trace.setup.saga_message(name) == Some(SagaMessage::Command(call(place.step)))
+        match trace.setup.saga_message(name) {
+            Some(SagaMessage::Command(asked)) => asked == call(place.step),
+            Some(SagaMessage::Event(Call::Step(step), Answer::Done)) => {
+                !compensation && step + 1 == place.step
+            }
+            // Any other event of the next step starts the compensation.
+            Some(SagaMessage::Event(Call::Step(step) | Call::Compensation(step), answer)) => {
+                compensation && answer != Answer::Cancelled && step == place.step + 1
+            }
+            _ => false,
+        }
     };
 
     Some(match (fact, reason) {

@@ -2,11 +2,11 @@
 
 use coordinator_explain::{
     rule_sheet::{ChangedRule, RuleChange, RuleMarkKind, RuleSheet},
-    story::Ending,
+    story::{Ending, Safeguard},
 };
 
 use super::*;
-use crate::run::model::{panel::Column, system::Change};
+use crate::run::model::{early_copy::EarlyCopy, panel::Column, system::Change};
 
 /// Returns the action for the choice whose text begins with `then`.
 fn choice(state: &State, then: &str) -> Action {
@@ -160,6 +160,46 @@ fn a_variant_names_the_mistake_that_it_removes_and_restores_the_crash() {
     let standard = after(wrong.clone(), (Acts::ALL.change)(&wrong.run, Change::Variant("2pc")));
     assert_eq!(said(&standard), Some("Removed the mistake “Send COMMIT, then log”."));
     assert_eq!(standard.code(), "2pc-coordinator-crash");
+}
+
+#[test]
+fn a_mistake_that_has_another_name_in_the_new_variant_is_not_called_removed() {
+    let keyless = open("x13-charged-twice");
+    let change = (Acts::ALL.change)(&keyless.run, Change::Variant("saga-choreographed"));
+    let events = after(keyless.clone(), change);
+    assert!(events.run.is_violated());
+    assert_eq!(said(&events), None);
+}
+
+#[test]
+fn a_copy_that_reaches_a_busy_service_can_be_delivered_after_its_step() {
+    let duplicated = |settings: &str| {
+        let text = format!(
+            "{settings}\nonce the 1st message from s1 to s2 is in flight: duplicate the 1st message from s1 to s2"
+        );
+        Rc::new(State::new(&Link::new(Scenario::from_text(&text).expect("it is valid"))))
+    };
+    let delayed = |state: Rc<State>| {
+        let EarlyCopy { sentence, cursor, delay } =
+            EarlyCopy::of(&state.run.trace).expect("it is early");
+        assert!(sentence.contains("too early") && sentence.contains("Payment"), "{sentence}");
+        assert!(!state.run.is_violated());
+
+        let later =
+            after(state, [Action::End, Action::InjectAt { cursor, fault: delay, play: false }]);
+        assert!(EarlyCopy::of(&later.run.trace).is_none());
+        later.run.clone()
+    };
+
+    for speed in ["", "\nwork-ticks: 45"] {
+        let events = format!("protocol: saga-choreographed{speed}");
+        assert!(delayed(duplicated(&format!("{events}\nmistake: m14"))).is_violated());
+        let saved = Safeguard::all(&delayed(duplicated(&events)).trace);
+        assert_eq!(saved[0].question, "What if there were no inbox?");
+    }
+    for id in ["saga-duplicate", "saga-events-duplicate", "m14-no-inbox"] {
+        assert!(EarlyCopy::of(&open(id).run.trace).is_none(), "{id}");
+    }
 }
 
 #[test]
