@@ -1,11 +1,11 @@
-//! Checks the tick of the outcome of seeded runs against the verdicts just before and at that tick.
+//! Checks the tick of the outcome of seeded runs against their events.
 
-use coordinator_engine::{analysis::verdict::Verdict, trace::Trace};
+use coordinator_engine::{event::Event, trace::Trace};
 use coordinator_explain::{
     batch::{Batch, FaultRates, MachineFaults},
     compare::{measures, outcome_tick},
 };
-use coordinator_protocols::protocol::{Convention, WorkOutcome};
+use coordinator_protocols::protocol::{Convention, Note, ProcessId, ProtocolFamily, WorkOutcome};
 use coordinator_tests::draft;
 
 const VARIANTS: [&str; 7] = [
@@ -32,16 +32,24 @@ fn seeded(seed: u32) -> Trace {
     batch.expect("the rates are possible").run(seed)
 }
 
-/// Counts the participants, or else the leaders, that have decided before a tick.
-fn decided_before(trace: &Trace, tick: u32) -> usize {
-    let cursor = (0..trace.len()).find(|step| trace.at(step + 1).0 >= tick);
-    let decisions = Verdict::at(trace, cursor.unwrap_or_else(|| trace.len())).decisions;
-    let deciders = if trace.scenario.info().family.info().participants_decide {
-        trace.setup.workers()
-    } else {
-        trace.setup.leaders()
+/// Returns the latest tick at which a participant, or else a leader's transaction, is first decided.
+fn last_decision(trace: &Trace) -> Option<u32> {
+    let family = trace.scenario.info().family;
+    let decides = |event: &Event, id: ProcessId| match event {
+        // A shard may abort a transaction before its client learns of that.
+        Event::Noted { note: Note::Ended { transaction, .. }, .. } => {
+            family == ProtocolFamily::Transactions && *transaction == id.0
+        }
+        _ => event.process() == Some(id) && event.new_decision().is_some(),
     };
-    deciders.into_iter().filter(|id| decisions[id.index()].is_some()).count()
+    let first = |id| {
+        (0..trace.len()).find(|step| trace.events_of(*step).iter().any(|event| decides(event, id)))
+    };
+
+    let setup = &trace.setup;
+    let deciders =
+        if family.info().participants_decide { setup.workers() } else { setup.leaders() };
+    deciders.into_iter().filter_map(first).max().map(|step| trace.at(step + 1).0)
 }
 
 #[test]
@@ -56,10 +64,8 @@ fn the_tick_of_an_outcome_is_that_of_the_last_decision_and_an_open_run_has_none(
         let tick = value("outcome_tick").number();
         assert_eq!(tick, outcome_tick(&trace).map(|tick| tick.0), "{text}");
         assert_eq!(tick.is_none(), is_open, "{text}");
-        if let Some(tick) = tick {
-            let [before, by, ever] =
-                [tick, tick + 1, u32::MAX].map(|tick| decided_before(&trace, tick));
-            assert!(before < by && by == ever, "{text}");
+        if tick.is_some() {
+            assert_eq!(tick, last_decision(&trace), "{text}");
             reached += 1;
         }
     }

@@ -93,8 +93,8 @@ pub fn measures(traces: &[&Trace], convention: Convention) -> Vec<Measure> {
     rows
 }
 
-/// Returns the tick by which every participant has decided, or every leader if participants do not
-/// decide. Returns `None` if one of them never decides, or none has to.
+/// Returns the tick by which every participant has decided, or else every saga or transaction of a
+/// store has an outcome. Returns `None` if one of them stays open, or none has to decide.
 pub fn outcome_tick(trace: &Trace) -> Option<Tick> {
     Run::new(trace, Convention::RStar).outcome_tick()
 }
@@ -237,22 +237,18 @@ impl<'a> Run<'a> {
 
     fn outcome_tick(&self) -> Option<Tick> {
         let [committed, aborted, open] = self.decided();
-        if !open.is_empty() {
+        let deciders = committed.union(aborted);
+        if deciders.is_empty() || !open.is_empty() {
             return None;
         }
 
-        let mut waiting = committed.union(aborted);
-        let last = (0..self.trace.len()).find(|step| {
-            let decisions = self.trace.events_of(*step).iter();
-            let mut deciders =
-                decisions.filter_map(|event| event.new_decision().and(event.process()));
-            deciders.any(|id| {
-                let is_first = waiting.contains(id);
-                waiting.remove(id);
-                is_first && waiting.is_empty()
-            })
+        // A verdict keeps each first decision, so a binary search finds the last of them.
+        let cursors: Vec<u32> = (0..=self.trace.len()).collect();
+        let first = cursors.partition_point(|cursor| {
+            let decisions = Verdict::at(self.trace, *cursor).decisions;
+            deciders.into_iter().any(|id| decisions[id.index()].is_none())
         });
-        last.map(|step| self.trace.at(step + 1))
+        cursors.get(first).map(|cursor| self.trace.at(*cursor))
     }
 
     /// Describes the outcome: one word if it is unanimous, and the individual decisions otherwise.

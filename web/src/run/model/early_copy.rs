@@ -37,7 +37,7 @@ impl EarlyCopy {
         let done =
             (arrival..trace.len()).find(|step| trace.events_of(*step).iter().any(is_effect))?;
         let lead = trace.at(done + 1).0 - trace.at(arrival + 1).0;
-        let ticks = lead + trace.scenario.environment.timeout_ticks;
+        let ticks = lead + u32::from(trace.scenario.environment.timeout_ticks);
 
         let sentence = format!(
             "The copy came too early to take effect twice, because {} was still working. Only an inbox stops a later one.",
