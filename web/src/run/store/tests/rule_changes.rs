@@ -191,7 +191,7 @@ fn a_copy_that_reaches_a_busy_service_can_be_delivered_after_its_step() {
         later.run.clone()
     };
 
-    for speed in ["", "\nwork-ticks: 45"] {
+    for speed in ["", "\nwork-ticks: 25"] {
         let events = format!("protocol: saga-choreographed{speed}");
         assert!(delayed(duplicated(&format!("{events}\nmistake: m14"))).is_violated());
         let saved = Safeguard::all(&delayed(duplicated(&events)).trace);
