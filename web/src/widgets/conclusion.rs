@@ -145,13 +145,7 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
         Poll::Pending => None,
     };
 
-    let warning = use_analysis(run, offers_everything, |trace| {
-        let early = EarlyCopy::of(trace).map(|copy| copy.sentence);
-        Safeguard::observed(trace)
-            .into_iter()
-            .chain(early)
-            .reduce(|all, next| format!("{all} {next}"))
-    });
+    let warning = use_analysis(run, offers_everything, remark);
     let (question, room) = match use_twins(run, offers_everything) {
         Poll::Ready(Some(pair)) => (twins::question(&pair, &props.dispatch), MAX_BUTTONS - 1),
         _ => (html! {}, MAX_BUTTONS),
@@ -229,6 +223,12 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
             { actions }
         </div>
     }
+}
+
+/// Warns of a mistake that has done no harm yet, and of a copy that came too early to do any.
+fn remark(trace: &Trace) -> Option<String> {
+    let early = EarlyCopy::of(trace).map(|copy| copy.sentence);
+    Safeguard::observed(trace).into_iter().chain(early).reduce(|all, next| format!("{all} {next}"))
 }
 
 /// Renders the outcome of a run as a coloured word.
