@@ -226,7 +226,9 @@ suite('the outcome', (test) => {
     'a copy that reaches a busy service is called too early, and a later one charges twice without an inbox',
     async ({ page, open }) => {
       await open('#/play/1ilTARAQAEnNhZ2EtY2hvcmVvZ3JhcGhlZAIDAgoFAQIBAAIBAgEADvTvw_IH@999');
-      await outcome(page).getByText(/The copy came too early/).waitFor();
+      await outcome(page)
+        .getByText(/The copy came too early/)
+        .waitFor();
       await button(outcome(page), 'Deliver the copy later').click();
       await page.keyboard.press('End');
       await stage(page).getByText('$30 + $30').waitFor();
