@@ -32,7 +32,7 @@ use crate::{input::Destination, safeguard::Safeguard};
 
 /// The message format version. Increment it whenever [`Request`], [`Reply`], the link format or
 /// the [worker of a request](Request::worker_kind) changes.
-pub const VERSION: u32 = 45;
+pub const VERSION: u32 = 46;
 
 /// The convention by which Compare counts costs, in single runs and in a [`Request::Batch`].
 pub const CONVENTION: Convention = Convention::RStar;
