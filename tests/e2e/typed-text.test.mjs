@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { stopClock } from './harness/clock.mjs';
 import { closeShare, openShare } from './harness/header.mjs';
-import { eventually } from './harness/patience.mjs';
-import { button, link, showPanel, step } from './harness/play.mjs';
+import { eventually, settled } from './harness/patience.mjs';
+import { button, card, faultChips, link, showPanel, slider, step } from './harness/play.mjs';
 import { SAGA } from './harness/saga.mjs';
 import { suite } from './harness/suite.mjs';
 
@@ -77,6 +77,109 @@ suite('typed text', (test) => {
     },
     STILL,
   );
+});
+
+suite('typed text and a press', (test) => {
+  const noteOf = (page, text) => page.locator('.notes li', { hasText: text });
+  const type = async (field, text) => {
+    await field.selectText();
+    await field.pressSequentially(text);
+  };
+  const crash = (page) => page.locator('.power[aria-label*=Checkout]');
+  const vote = (page) => page.getByRole('switch', { name: /Payment/ });
+  const pressNo = async (page, press) => {
+    const { width, height } = await vote(page).boundingBox();
+    await vote(page)[press]({ position: { x: width * 0.8, y: height / 2 } });
+  };
+
+  for (const press of ['click', 'tap']) {
+    const options = { ...STILL, hasTouch: press === 'tap' };
+
+    test(
+      `a note and a title stay, and a ${press} crashes a process`,
+      async ({ page, open }) => {
+        await open('#/play/2pc-commit@19/8');
+        await type(page.locator('#note-here'), 'Look here.');
+        await crash(page)[press]();
+        await card(page, 'C', 'Crashed').waitFor();
+        await noteOf(page, 'Look here.').waitFor();
+
+        await type(page.locator('#run-title'), 'Why it blocks');
+        await crash(page)[press]();
+        await faultChips(page).nth(1).waitFor();
+        await eventually(async () => assert.match(await page.title(), /Why it blocks/));
+      },
+      options,
+    );
+
+    for (const cursor of [4, 19]) {
+      test(
+        `a note at step ${cursor} stays, and a ${press} changes a vote`,
+        async ({ page, open }) => {
+          await open(`#/play/2pc-commit@${cursor}/8`);
+          await type(page.locator('#note-here'), 'Look here.');
+          await pressNo(page, press);
+          await faultChips(page).filter({ hasText: 'Payment' }).waitFor();
+          await noteOf(page, 'Look here.').waitFor();
+        },
+        options,
+      );
+    }
+
+    test(
+      `a ${press} reaches a control that the new note moves`,
+      async ({ page, open }) => {
+        await open('#/play/2pc-commit@19/8');
+        await type(page.locator('#note-here'), 'Second');
+        await slider(page).fill('4');
+        await type(page.locator('#note-here'), 'First');
+        await button(page, 'Remove: Second')[press]();
+        await noteOf(page, 'Second').waitFor({ state: 'detached' });
+        await noteOf(page, 'First').waitFor();
+      },
+      options,
+    );
+  }
+
+  test(
+    'a number is applied before a crash',
+    async ({ page, open }) => {
+      await open('#/play/2pc-commit@4');
+      await type(page.locator('#participants'), '4');
+      await crash(page).click();
+      await card(page, 'C', 'Crashed').waitFor();
+      await page.getByRole('button', { name: /^Process p4, / }).waitFor();
+    },
+    STILL,
+  );
+
+  test(
+    'Back is not undone by a note, which waits at its step',
+    async ({ page, open }) => {
+      await open('#/play/3pc-commit@4/8');
+      await page.evaluate(() => (location.hash = '#/play/2pc-commit@19/8'));
+      await eventually(async () => assert.equal(await step(page), 19));
+      await type(page.locator('#note-here'), 'Look here.');
+      await page.goBack();
+      await eventually(async () => assert.equal(await step(page), 4));
+      await settled(page);
+      assert.match(page.url(), /3pc-commit/);
+
+      await page.goForward();
+      await holds(page.locator('#note-here'), 'Look here.');
+    },
+    STILL,
+  );
+
+  test('Pause pauses after a title was typed', async ({ page, open }) => {
+    await stopClock(page.context());
+    await open('#/play/2pc-commit@0/8');
+    await button(page, 'Play').click();
+    await type(page.locator('#run-title'), 'Why');
+    await button(page, 'Pause').click();
+    await eventually(async () => assert.match(await page.title(), /Why/));
+    await button(page, 'Play').waitFor();
+  });
 });
 
 suite('work in Compare', (test) => {

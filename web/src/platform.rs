@@ -21,4 +21,5 @@ pub(crate) mod set_aside;
 pub(crate) mod solutions;
 pub(crate) mod storage;
 pub(crate) mod tasks;
+pub mod typing;
 pub mod worker;

@@ -92,6 +92,13 @@ for (const { name, isOldest, start } of ENGINES) {
       await visit.press(END);
       await visit.sees('Restart Checkout');
     });
+    screen('a typed note and a crash both stay', '?note#/play/2pc-commit@19/8', async () => {
+      await visit.click('label', 'Note at step 19');
+      for (const letter of 'look') await visit.press(letter);
+      await visit.click('.power', 'Crash Checkout');
+      const listed = () => visit.run(() => ['.notes li p', '.fault-chips li'].map((it) => document.querySelector(it)?.textContent));
+      await eventually(async () => assert.match((await listed()).join(), /^look,.*Checkout/));
+    });
     for (const [shape, { viewport }] of Object.entries({ narrow: PHONE, low: LANDSCAPE })) {
       // The query makes the browser load the page afresh, without the previous scroll position.
       screen(`a ${shape} window explains a run, and plays it under the rules`, `?${shape}#/play/2pc-coordinator-crash@50`, async () => {

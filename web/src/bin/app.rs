@@ -9,7 +9,9 @@ use coordinator_web::{
     },
     hooks::{use_address, use_theme},
     pages::compare::Compare,
-    platform::{chunks, media::reduced_motion, outside_press, page, panic_banner, pending_effects},
+    platform::{
+        chunks, media::reduced_motion, outside_press, page, panic_banner, pending_effects, typing,
+    },
     routes::{self, Screen},
     run::{
         opening::Opening,
@@ -23,6 +25,7 @@ fn main() {
     panic_banner::show_on_panic();
     pending_effects::flush_on_events();
     outside_press::cancel_beside_popovers();
+    typing::apply_before_presses();
     use_theme::apply_stored();
     chunks::register_designs(|| Box::pin(async { parts::designs().await.ok() }));
     homework::register(|| Box::pin(async { parts::homework().await.ok() }));

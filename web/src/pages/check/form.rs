@@ -25,7 +25,7 @@ use crate::{
     widgets::{
         controls::{
             choices::{Choices, Wrong, use_wrong},
-            field::{SelectField, field, number_field},
+            field::{NumberInput, SelectField, field, number_field},
             term::term,
             text_field::{Submitted, TextField, TextKind},
         },
@@ -294,8 +294,7 @@ fn optional_number(
     });
 
     let value = value.map_or_default(|value| value.to_string());
-    let input =
-        html! { <input type="number" {id} inputmode="numeric" min="0" {value} {onchange} /> };
+    let input = html! { <NumberInput {id} {value} min="0" {onchange} /> };
     field((id, name), about, ask.error_at(id), input)
 }
 

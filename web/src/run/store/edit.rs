@@ -124,10 +124,17 @@ impl State {
 
         // A new note must not change the run, and a patience that the user has just set is
         // respected.
-        let is_as_given = scenario.plays_as(before)
-            || scenario.environment.patience_ticks != before.environment.patience_ticks;
+        let is_same_run = scenario.plays_as(before);
+        let is_as_given =
+            is_same_run || scenario.environment.patience_ticks != before.environment.patience_ticks;
         let run = if is_as_given { Run::of(scenario) } else { Run::played_out(scenario) };
+
+        let playback = self.playback;
         self.edit_to(run, left_out);
+        // The press that applies a title may be one on *Pause*, which must not become *Play*.
+        if is_same_run {
+            self.playback = playback;
+        }
     }
 
     /// Like [`Self::edit`], for a scenario that has been simulated.

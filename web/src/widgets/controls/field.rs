@@ -6,6 +6,7 @@ use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::term::{of_field, term};
+use crate::platform::typing;
 
 /// Renders a control whose label links to the glossary. `about` is its tooltip.
 pub(crate) fn field(
@@ -97,35 +98,56 @@ pub(crate) fn number_field(
             format!("enter a whole number from {least} to {greatest}{not}")
         }));
     });
-    html! { <NumberInput {id} {value} bounds={(least, greatest)} {onchange} /> }
+    html! { <NumberInput {id} value={value.to_string()} min={least.to_string()} max={greatest.to_string()} {onchange} /> }
 }
 
+/// The properties of a [`NumberInput`].
 #[derive(PartialEq, Properties)]
-struct NumberInputProps {
-    id: &'static str,
-    value: u32,
-    bounds: (u32, u32),
-    onchange: Callback<Event>,
+pub(crate) struct NumberInputProps {
+    #[prop_or_default]
+    pub(crate) id: Option<&'static str>,
+    /// The number that is applied, which may be empty.
+    pub(crate) value: String,
+    pub(crate) min: String,
+    #[prop_or_default]
+    pub(crate) max: Option<String>,
+    /// Whether the number may have a fraction.
+    #[prop_or_default]
+    pub(crate) is_decimal: bool,
+    /// Called once for each new input, which is the value of the event's target.
+    pub(crate) onchange: Callback<Event>,
 }
 
 /// Renders the input of a number. It holds the digits while they are typed, because playback or a
 /// search may render the form again.
 #[component]
-fn NumberInput(props: &NumberInputProps) -> Html {
-    let digits = use_state(|| None::<String>);
-    let value = (*digits).clone().unwrap_or_else(|| props.value.to_string());
-    let setter = digits.setter();
-    let oninput = move |event: InputEvent| {
-        setter.set(Some(event.target_unchecked_into::<HtmlInputElement>().value()));
-    };
-    let onchange = props.onchange.clone();
-    let onchange = move |event: Event| {
-        onchange.emit(event);
-        digits.set(None);
-    };
+pub(crate) fn NumberInput(props: &NumberInputProps) -> Html {
+    let NumberInputProps { id, min, max, is_decimal, .. } = props;
+    // A state would be stale in a `change` that follows its `input` without a render.
+    let (digits, update) = (use_mut_ref(|| None::<String>), use_force_update());
+    let value = digits.borrow().clone().unwrap_or_else(|| props.value.clone());
+    let has_input = digits.borrow().is_some().then_some("");
 
-    let (min, max) = (props.bounds.0.to_string(), props.bounds.1.to_string());
-    html! { <input type="number" id={props.id} inputmode="numeric" {value} {min} {max} {oninput} {onchange} /> }
+    let oninput = {
+        let (digits, update) = (digits.clone(), update.clone());
+        move |event: InputEvent| {
+            digits.replace(Some(event.target_unchecked_into::<HtmlInputElement>().value()));
+            update.force_update();
+        }
+    };
+    let submit = props.onchange.clone();
+    let onchange = typing::on_change(Callback::from(move |event| {
+        if digits.take().is_some() {
+            submit.emit(event);
+            update.force_update();
+        }
+    }));
+
+    let (inputmode, step) = if *is_decimal { ("decimal", "any") } else { ("numeric", "1") };
+    html! {
+        <input type="number" id={*id} {inputmode} {step} {value} min={min.clone()} max={max.clone()}
+            data-typing={has_input} {oninput} {onchange} />
+    }
 }
 
 /// Renders a segmented control with a label and description for each option.

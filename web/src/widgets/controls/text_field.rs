@@ -3,7 +3,7 @@
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
-use crate::hooks::tab_memory;
+use crate::{hooks::tab_memory, platform::typing};
 
 /// The input of a field that has not been applied yet.
 #[derive(Clone)]
@@ -105,7 +105,7 @@ pub(crate) struct TextFieldProps {
     pub(crate) ondiscard: Callback<()>,
 }
 
-/// Renders a field that submits its input when the focus leaves.
+/// Renders a field that submits its input when the focus leaves, or before a press elsewhere.
 #[component]
 pub(crate) fn TextField(props: &TextFieldProps) -> Html {
     let TextFieldProps { id, kind, owner, value: applied, placeholder, .. } = props;
@@ -113,6 +113,7 @@ pub(crate) fn TextField(props: &TextFieldProps) -> Html {
     let is_typing = use_state_eq(|| false);
     let value = typed.text().map_or_else(|| applied.clone(), AttrValue::from);
     let is_left_over = value != *applied && !*is_typing;
+    let has_input = is_typing.then_some("");
 
     let setter = is_typing.setter();
     let oninput = typed.on_input().reform(move |event| {
@@ -128,7 +129,7 @@ pub(crate) fn TextField(props: &TextFieldProps) -> Html {
             }
         })
     };
-    let onchange = submit.reform(|_: Event| ());
+    let onchange = typing::on_change(submit.reform(|_| ()));
     let onkeydown = (*kind == TextKind::Expression).then(|| {
         let submit = submit.clone();
         Callback::from(move |event: KeyboardEvent| {
@@ -143,10 +144,11 @@ pub(crate) fn TextField(props: &TextFieldProps) -> Html {
     html! {
         <>
             { match kind {
-                TextKind::Line => html! { <input {id} type="text" {maxlength} {placeholder} {value} {oninput} {onchange} /> },
-                TextKind::Prose => html! { <textarea {id} rows="3" {maxlength} {value} {oninput} {onchange} /> },
+                TextKind::Line => html! { <input {id} type="text" {maxlength} {placeholder} {value} data-typing={has_input} {oninput} {onchange} /> },
+                TextKind::Prose => html! { <textarea {id} rows="3" {maxlength} {value} data-typing={has_input} {oninput} {onchange} /> },
                 TextKind::Code | TextKind::Expression => html! {
-                    <textarea {id} rows={rows(&value)} autocapitalize="off" spellcheck="false" value={value.clone()} {oninput} {onchange} {onkeydown} />
+                    <textarea {id} rows={rows(&value)} autocapitalize="off" spellcheck="false" value={value.clone()}
+                        data-typing={has_input} {oninput} {onchange} {onkeydown} />
                 },
             } }
             if is_left_over {

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use coordinator_engine::{
-    scenario::{Draft, MAX_NOTE, MAX_TITLE, Notes},
+    scenario::{Draft, MAX_NOTE, MAX_TITLE, Note, Notes},
     simulate::Edited,
 };
 use yew::prelude::*;
@@ -136,6 +136,11 @@ fn row(
     let run = choices.run.clone();
     let text = run.scenario().notes.list[place].text.clone();
 
+    // The press on a row may first delete another note, by applying its emptied field.
+    let is_at_same_step = |note: &&Note| run.trace.cursor_of(&note.trigger) == at;
+    let earlier = run.scenario().notes.list[..place].iter().filter(is_at_same_step).count();
+    let key = format!("{at:?} {earlier}");
+
     let remove = choices.onchange.reform(move |_: MouseEvent| {
         // The button is removed with its note, so move the focus to the list.
         focus::give_first("#notes");
@@ -145,7 +150,7 @@ fn row(
     });
 
     html! {
-        <li key={place} class={classes!((at == Some(cursor)).then_some("here"))}>
+        <li {key} class={classes!((at == Some(cursor)).then_some("here"))}>
             if let Some(at) = at {
                 <button type="button" class="plain" onclick={dispatch.on_click(Action::Seek(at))}>{ format!("Step {at}") }</button>
             } else {

@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use crate::{
     routes::compare::cost::{CostSettings, FEWEST, Latencies, MOST, Network, Time},
-    widgets::controls::field::{number_field, segments},
+    widgets::controls::field::{NumberInput, number_field, segments},
 };
 
 #[derive(PartialEq, Properties)]
@@ -129,7 +129,7 @@ fn duration_field(
     });
     html! {
         <label>
-            <input type="number" inputmode="decimal" step="any" min={operation.shortest().to_string()}
+            <NumberInput is_decimal=true min={operation.shortest().to_string()}
                 max={Time::LONGEST.to_string()} value={operation.time(settings).to_string()} {onchange} />
             { format!("ms {}", operation.name()) }
         </label>
