@@ -185,11 +185,44 @@ suite('Learn', (test) => {
     await open('learn/tasks/two-phase-commit.html');
     await live(page);
     await predict(page, 'predict-1');
-    await page.getByRole('alert').getByText('Browser storage is unavailable').waitFor();
-    await predict(page, 'predict-2');
-    assert.equal(await page.getByText('Browser storage is unavailable').count(), 1);
+    await block(page, 'predict-1').getByRole('alert').getByText('Browser storage is full or unavailable').waitFor();
+  }, STILL);
+
+  test('with full storage, each unsaved exercise has a warning in view until a save succeeds', async ({ page, open }) => {
+    await open('learn/tasks/two-phase-commit.html');
+    await live(page);
+    await page.evaluate(fillStorage);
+    const warning = (id) => block(page, id).getByRole('alert');
+    const isOnTop = (it) => {
+      const { x, y, height } = it.getBoundingClientRect();
+      return document.elementFromPoint(x + 20, y + height / 2) === it;
+    };
+    for (const id of ['predict-1', 'predict-2']) {
+      await predict(page, id);
+      await block(page, id).getByText('Not saved', { exact: true }).waitFor();
+      await block(page, id).evaluate((it) => scrollBy(0, it.getBoundingClientRect().top + 60));
+      assert.ok(await warning(id).evaluate(isOnTop), id);
+    }
+
+    await page.evaluate(() => localStorage.removeItem('ballast'));
+    await block(page, 'predict-2').locator('[type=submit]').click();
+    await warning('predict-1').waitFor({ state: 'detached' });
+    assert.match(JSON.stringify(await record(page)), /predict-1/);
   }, STILL);
 });
+
+/** Runs in the page. */
+function fillStorage() {
+  let ballast = '';
+  for (let size = 2 ** 23; size >= 1; size /= 2) {
+    try {
+      localStorage.setItem('ballast', ballast + 'x'.repeat(size));
+      ballast += 'x'.repeat(size);
+    } catch {
+      // A smaller piece may still fit.
+    }
+  }
+}
 
 /** What is said of the last change to the progress. */
 const told = (page) => page.getByRole('region', { name: 'Your progress' }).getByRole('status');

@@ -1,6 +1,6 @@
 //! Saves the learner's progress and answers in local storage.
 
-use std::cell::RefCell;
+use std::{cell::RefCell, collections::BTreeSet};
 
 use coordinator_learn::{
     course::{FAST_TRACK, Lesson, Tally},
@@ -24,13 +24,14 @@ pub(crate) const CHANGED: &str = "progresschange";
 /// The attribute that names the original page of embedded content, such as `interview/saga-or-2pc`.
 pub(crate) const PAGE: &str = "data-page";
 
-/// The message shown when storage is unavailable.
-pub(crate) const DENIED: &str =
-    "Browser storage is unavailable, so your progress will be lost when you leave this page.";
+/// The message shown when the record cannot be written.
+pub(crate) const DENIED: &str = "Browser storage is full or unavailable, so this progress will be lost when you leave the page.";
 
 thread_local! {
     /// The in-memory record used when storage is unavailable.
     static NOT_KEPT: RefCell<Option<Record>> = const { RefCell::new(None) };
+    /// The names of the exercises whose latest answer is not in storage.
+    static UNSAVED: RefCell<BTreeSet<String>> = const { RefCell::new(BTreeSet::new()) };
 }
 
 /// Loads the record without its [solutions](super::solutions).
@@ -49,6 +50,9 @@ pub(crate) fn load() -> Result<Record, RecordError> {
 pub(crate) fn keep(record: &Record) -> bool {
     let kept = storage::keep_work(keys::PROGRESS, &record.text());
     NOT_KEPT.set((!kept).then(|| record.clone()));
+    if kept {
+        UNSAVED.take();
+    }
     announce_change();
     kept
 }
@@ -67,6 +71,7 @@ pub(crate) fn forget() {
     storage::forget(keys::LAST_TASK);
     storage::forget(keys::PATH);
     NOT_KEPT.set(None);
+    UNSAVED.take();
     announce_change();
 }
 
@@ -77,8 +82,8 @@ fn page_of(path: &str) -> String {
     format!("{folder}/{name}")
 }
 
-/// Returns the element of block `id` and its name in the record.
-fn block(id: &str) -> Option<(Element, String)> {
+/// Returns the name of block `id` in the record, if this page has that block.
+fn block_name(id: &str) -> Option<String> {
     let window = web_sys::window()?;
     let block = window.document()?.get_element_by_id(id)?;
     let text = block.closest(&format!("[{PAGE}]")).ok().flatten();
@@ -86,18 +91,17 @@ fn block(id: &str) -> Option<(Element, String)> {
         Some(page) => page,
         None => page_of(&window.location().pathname().ok()?),
     };
-    Some((block, format!("{page}#{id}")))
+    Some(format!("{page}#{id}"))
 }
 
 /// Saves the answer to an exercise on this page. The record is reloaded first, because another tab
 /// may have changed it.
 pub(crate) fn submit(id: &str, answer: Answer) {
-    let Some((block, name)) = block(id) else { return };
-    let mut record = match load() {
-        Ok(record) if record.submitted(&name) == Some(&answer) => return,
-        Ok(record) => record,
-        Err(error) => return warn_after(&block, &unreadable(&error)),
-    };
+    let Some(name) = block_name(id) else { return };
+    let Ok(mut record) = load() else { return mark_unsaved(&name) };
+    if record.submitted(&name) == Some(&answer) && !is_unsaved(&name) {
+        return;
+    }
 
     if name.starts_with("tasks/")
         && let Some((task, _)) = name.split_once('#')
@@ -107,8 +111,23 @@ pub(crate) fn submit(id: &str, answer: Answer) {
 
     record.submit(&name, answer);
     if !keep(&record) {
-        warn_after(&block, DENIED);
+        mark_unsaved(&name);
     }
+}
+
+fn mark_unsaved(name: &str) {
+    if UNSAVED.with_borrow_mut(|names| names.insert(name.to_owned())) {
+        announce_change();
+    }
+}
+
+fn is_unsaved(name: &str) -> bool {
+    UNSAVED.with_borrow(|names| names.contains(name))
+}
+
+/// Returns the reason why the latest answer to an exercise is not in storage, if it is not.
+pub(crate) fn why_unsaved(name: &str) -> Option<String> {
+    is_unsaved(name).then(|| load().map_or_else(|error| unreadable(&error), |_| DENIED.into()))
 }
 
 /// Returns the saved answer to an exercise on this page.
@@ -118,7 +137,7 @@ pub(crate) fn submitted(id: &str) -> Option<String> {
 
 /// Returns the name under which the record stores an exercise on this page.
 pub(crate) fn name_of(id: &str) -> String {
-    block(id).map_or_default(|(_, name)| name)
+    block_name(id).unwrap_or_default()
 }
 
 /// Returns whether a link leads to the task that the learner last worked on.
@@ -196,13 +215,10 @@ pub(crate) fn tally(record: &Record, link: &HtmlAnchorElement) -> Tally {
     Tally::of_exercises(record, &page_of(&link.pathname()), ids.split_whitespace())
 }
 
-/// Marks an exercise on another page as solved. Unavailable storage or an invalid record is
-/// reported by the Learn pages, not here.
+/// Marks an exercise on another page as solved. [`why_unsaved`] reports a failure.
 pub(crate) fn note(name: &str) {
-    if let Ok(mut record) = load()
-        && record.solve(name)
-    {
-        keep(&record);
+    if !load().is_ok_and(|mut record| !record.solve(name) || keep(&record)) {
+        mark_unsaved(name);
     }
 }
 
@@ -225,7 +241,7 @@ pub(crate) fn mark_task(lesson: Lesson, has_passed: bool) -> Result<(), String> 
 
 /// Returns whether a block is solved.
 pub(crate) fn is_solved(id: &str) -> bool {
-    let (Some((_, name)), Ok(record)) = (block(id), load()) else { return false };
+    let (Some(name), Ok(record)) = (block_name(id), load()) else { return false };
     record.has_solved(&name)
 }
 
@@ -235,21 +251,6 @@ pub(crate) fn unreadable(error: &RecordError) -> String {
         "Your saved progress cannot be read: {error}. New answers will not be saved. \
          To export the data and start over, go to the Learn home page."
     )
-}
-
-/// Shows a warning after a block, at most once.
-fn warn_after(block: &Element, words: &str) {
-    let Some(document) = web_sys::window().and_then(|window| window.document()) else { return };
-    let said = document.query_selector(".not-kept").ok().flatten();
-    if said.is_none()
-        && let Ok(line) = document.create_element("p")
-    {
-        line.set_class_name("not-kept");
-        line.set_text_content(Some(words));
-        // The message is still visible without the role.
-        let _ = line.set_attribute("role", "alert");
-        let _ = block.after_with_node_1(&line);
-    }
 }
 
 /// Annotates links with the progress on their target page.

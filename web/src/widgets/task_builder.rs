@@ -131,6 +131,9 @@ pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
         <div class="builder">
             <style>{ STYLE }</style>
             <div>
+                if !*is_saved {
+                    <p role="alert" class="against unsaved">{ "This draft could not be saved: it is too long, or browser storage is full or unavailable." }</p>
+                }
                 if Draft::has_other() {
                     { other_drafts(&form) }
                 }
@@ -172,9 +175,6 @@ pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
                         </>
                     },
                 } }</div>
-                if !*is_saved {
-                    <p role="alert" class="against">{ "This draft could not be saved: it is too long, or browser storage is unavailable." }</p>
-                }
                 if let Some(start) = start {
                     <Preview task={for_students} {start} />
                 }

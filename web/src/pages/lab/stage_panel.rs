@@ -27,6 +27,7 @@ use crate::{
         versions::summary,
     },
     hooks::use_job::JobHandle,
+    hooks::use_progress::use_progress_changes,
     platform::{focus, progress},
     routes,
     run::model::{job::Progress, labels},
@@ -70,6 +71,7 @@ pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
     let previous = job.clone();
     use_effect_with(open.name.clone(), move |_| previous.forget());
 
+    use_progress_changes();
     let failure = judged.and_then(|judged| judged.failure.as_ref());
     let (count, reveal) = use_hints(failure.map(|it| (it.because.clone(), it.crashed.clone())));
 
@@ -113,6 +115,9 @@ pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
                 }
             </form>
             <div class="verdict" role="status">
+                if let Some(why) = progress::why_unsaved(&stage_exercise(&open.name)) {
+                    <p role="alert">{ why }</p>
+                }
                 { match (words, judged) {
                     (Some(words), _) => words,
                     (None, Some(judged)) => result(state, stage, judged),

@@ -18,13 +18,13 @@ pub(super) fn saved(task: &str) -> Option<String> {
     in_tab(task).or_else(|| find(&storage::read(TASK_ATTEMPTS)?, task))
 }
 
-pub(super) fn save(task: &str, code: &str) {
+/// Saves an attempt, and returns whether it will outlive this tab.
+pub(super) fn save(task: &str, code: &str) -> bool {
     storage::keep_in_tab(TASK_ATTEMPTS.name(), &with("", task, code));
-    // If this fails, the page's address still has the answer.
     storage::keep_work(
         TASK_ATTEMPTS,
         &with(&storage::read(TASK_ATTEMPTS).unwrap_or_default(), task, code),
-    );
+    )
 }
 
 /// Returns whether an import has set aside another attempt at a task.
@@ -36,7 +36,7 @@ pub(super) fn has_other(task: &str) -> bool {
 /// Returns whether it succeeded.
 pub(super) fn open_next(task: &str, kept: Option<&str>) -> bool {
     let next = set_aside::exchange(OTHER_TASK_ATTEMPTS, &format!("{task} "), kept);
-    next.inspect(|code| save(task, code)).is_some()
+    next.inspect(|code| _ = save(task, code)).is_some()
 }
 
 fn find(lines: &str, task: &str) -> Option<String> {

@@ -45,7 +45,9 @@ pub(crate) struct BlockViewProps {
 pub(crate) fn BlockView(props: &BlockViewProps) -> Html {
     let BlockViewProps { block, id, title, is_opening, is_player, sheets, folds, as_it_came } =
         props.clone();
-    let grade = use_progress().unwrap_or_default().grade(&progress::name_of(&id));
+    let name = progress::name_of(&id);
+    let grade = use_progress().unwrap_or_default().grade(&name);
+    let why_unsaved = progress::why_unsaved(&name);
     let (can_fold, title_node) = (folds && grade == Grade::Done, use_node_ref());
     let (is_folded, onclick) = use_fold(&title_node, can_fold);
 
@@ -71,7 +73,9 @@ pub(crate) fn BlockView(props: &BlockViewProps) -> Html {
             if let Some(Title { is_in_section, text }) = title {
                 <div ref={title_node} class="exercise-title">
                     if is_in_section { <h3>{ text }</h3> } else { <h2>{ text }</h2> }
-                    if grade == Grade::Done {
+                    if why_unsaved.is_some() {
+                        <span class="is-wrong">{ "Not saved" }</span>
+                    } else if grade == Grade::Done {
                         <span class="is-done">{ "✓ Done" }</span>
                     } else if grade == Grade::Wrong {
                         <span class="is-wrong">{ "✗ To retry" }</span>
@@ -82,6 +86,9 @@ pub(crate) fn BlockView(props: &BlockViewProps) -> Html {
                         </button>
                     }
                 </div>
+            }
+            if let Some(why) = why_unsaved {
+                <p class="not-kept" role="alert">{ why }</p>
             }
             { inside }
         </>

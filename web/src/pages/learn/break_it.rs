@@ -32,6 +32,9 @@ use crate::{
 
 /// The number of changes to the run, and hints read, after which the solution is offered.
 const TRIES: usize = 2;
+/// The warning for an attempt at a custom task.
+const NOT_SAVED: &str = "Browser storage is full or unavailable, so your answer was not saved. \
+                         Keep this page’s address, which contains it.";
 
 /// The properties of [`BreakIt`].
 #[derive(Clone, PartialEq, Properties)]
@@ -52,6 +55,7 @@ pub(super) fn BreakIt(props: &BreakItProps) -> Html {
     let BreakItProps { task, id, answer, address } = props;
     let place = use_state_eq(|| None::<Place>);
     let hints_read = use_state_eq(|| 0_usize);
+    let is_saved = use_state_eq(|| true);
     let edits = use_mut_ref(|| 0_usize);
     let watched = *use_memo((), |()| exercise::watched_in_break(task));
 
@@ -61,9 +65,10 @@ pub(super) fn BreakIt(props: &BreakItProps) -> Html {
     });
     let on_place = {
         let (place, props, edits) = (place.clone(), props.clone(), edits.clone());
+        let set_saved = is_saved.setter();
         Callback::from(move |at: Place| {
             if let Some(before) = &*place {
-                save(&props, before, &at);
+                save(&props, before, &at, &set_saved);
                 let is_edit = before.run.scenario() != at.run.scenario();
                 *edits.borrow_mut() += usize::from(is_edit);
             }
@@ -91,6 +96,9 @@ pub(super) fn BreakIt(props: &BreakItProps) -> Html {
     let on_read = Callback::from(move |()| hints_read.set(*hints_read + 1));
     html! {
         <>
+            if !*is_saved {
+                <p class="not-kept" role="alert">{ NOT_SAVED }</p>
+            }
             { goal_card(&judged) }
             <Player scenario={start} resume={(*resume).clone()} at={Some(0)} may={task.may.clone()} extra={Extra::Faults(watched)} {result} {on_place} />
             if solved {
@@ -125,11 +133,12 @@ pub(super) fn BreakIt(props: &BreakItProps) -> Html {
 }
 
 /// Saves the run when it is edited or reaches the goal. Later experiments do not replace a
-/// solution.
+/// solution. `set_saved` gets the result for a custom task; the course's progress keeps its own.
 fn save(
     BreakItProps { task, id, answer, address }: &BreakItProps,
     before: &Place,
     Place { run, cursor }: &Place,
+    set_saved: &UseStateSetter<bool>,
 ) {
     let grade = if *cursor == run.end() && task.judge(&run.trace).is_ok_and(|it| it.is_solved()) {
         Grade::Done
@@ -146,7 +155,7 @@ fn save(
 
     // Watching a submitted answer must not replace the reader's own attempt.
     if answer.as_ref() != Some(run.scenario()) {
-        attempts::save(address, &link.code());
+        set_saved.set(attempts::save(address, &link.code()));
     }
     if run::read(&task.start).is_ok_and(|start| start == *run.scenario()) {
         page::write_address(address);
