@@ -109,12 +109,14 @@ suite('the Share dialog', (test) => {
   );
 
   test(
-    'the Homework tab previews a custom task with the title of the run, and keeps the draft when it is closed',
+    'the Homework tab previews a custom task without the title of the run, and keeps the draft when it is closed',
     async ({ page, open }) => {
       await open('#/play/2pc-commit@4');
       await showPanel(page, 'Notes');
-      await page.getByRole('textbox', { name: 'Title' }).fill('Why it <b>blocks</b>');
+      await page.getByRole('textbox', { name: 'Title' }).fill('Crash Checkout');
       const dialog = await openShare(page, 'Homework');
+      await dialog.getByRole('region', { name: 'Preview' }).getByText('Custom task', { exact: true }).waitFor();
+      await dialog.getByLabel('Title', { exact: true }).fill('Why it <b>blocks</b>');
       await dialog.getByLabel('Instructions').fill('Use one crash.');
       await button(dialog, 'Inventory is blocked').click();
       const preview = dialog.getByRole('region', { name: 'Preview' });

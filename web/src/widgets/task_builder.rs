@@ -30,6 +30,8 @@ use preview::Preview;
 
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("task_builder/builder.css");
+/// The heading of a task without a title.
+const UNTITLED: &str = "Custom task";
 
 /// The current draft, and the callback that replaces it.
 struct Form {
@@ -138,7 +140,8 @@ pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
                     { other_drafts(&form) }
                 }
                 <label for="task-title">{ "Title" }</label>
-                <input id="task-title" type="text" maxlength={MAX_TITLE.to_string()} value={title.clone()} oninput={form.typed(|draft| &mut draft.title)} />
+                <input id="task-title" type="text" maxlength={MAX_TITLE.to_string()} placeholder={UNTITLED} value={title.clone()}
+                    oninput={form.typed(|draft| &mut draft.title)} />
                 <label for="task-text">{ "Instructions" }</label>
                 <textarea id="task-text" rows="2" value={task.text.clone()} oninput={form.typed(|draft| &mut draft.task.text)} />
                 if props.run.is_none() {
@@ -201,7 +204,7 @@ fn run_choices(form: &Form) -> Html {
             if form.draft.has_notes() {
                 <label class="kind">
                     <input type="checkbox" checked={form.draft.includes_notes} onchange={on_notes} />
-                    { "Include my notes in the students’ link" }
+                    { "Include my title and notes for this run in the students’ link" }
                 </label>
             }
             if form.draft.omits_faults {

@@ -3,11 +3,7 @@
 use std::ops::Not;
 
 use coordinator_engine::scenario::{Notes, Scenario, entry_of};
-use coordinator_learn::{
-    homework::reference,
-    run,
-    task_link::{MAX_TITLE, TaskLink},
-};
+use coordinator_learn::{homework::reference, run, task_link::TaskLink};
 use serde::{Deserialize, Serialize};
 
 use crate::platform::{keys, page, set_aside, storage};
@@ -18,6 +14,7 @@ const MAX_BYTES: usize = 64_000;
 /// The fields of the form.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Draft {
+    /// The title that the lecturer typed. That of the run would often name the solution.
     pub(super) title: String,
     /// The task with its run as the lecturer made it. Students get [`Self::for_students`].
     pub(super) task: TaskLink,
@@ -43,16 +40,9 @@ impl Draft {
         })
     }
 
-    /// Replaces the starting run, and takes its title. A title that the user typed is replaced only
-    /// by the title that they gave to a different run.
+    /// Like [`Self::set_run`], for a run that has been read.
     pub(super) fn with_run(mut self, start: &Scenario) -> Self {
-        let name = reference(start);
-        let is_same = self.task.run == name;
-        if !self.has_typed_title() || !(is_same || start.notes.title.is_empty()) {
-            self.title = title_of(start);
-        }
-
-        self.set_run(name);
+        self.set_run(reference(start));
         self
     }
 
@@ -75,7 +65,9 @@ impl Draft {
         if self.omits_faults {
             start.interventions.clear();
         }
-        if !self.includes_notes && entry_of(&given).is_none() {
+        // A library run keeps its notes, and so its short name, unless they describe removed faults.
+        let is_library_run = entry_of(&given).is_some() && !self.omits_faults;
+        if !self.includes_notes && !is_library_run {
             start.notes = Notes::default();
         }
         // A valid run stays valid without its faults and notes.
@@ -87,26 +79,18 @@ impl Draft {
         task
     }
 
-    /// Returns whether the starting run has notes that are not the library's.
+    /// Returns whether the starting run has a title or notes that are not the library's.
     pub(super) fn has_notes(&self) -> bool {
         run::read(&self.task.run)
-            .is_ok_and(|run| !run.notes.list.is_empty() && entry_of(&run).is_none())
+            .is_ok_and(|run| run.notes != Notes::default() && entry_of(&run).is_none())
     }
 
-    fn has_typed_title(&self) -> bool {
-        !self.title.is_empty()
-            && !run::read(&self.task.run).is_ok_and(|before| title_of(&before) == self.title)
-    }
-
-    /// Returns the draft for the builder's own page. A run in the URL replaces the draft's run, but
-    /// not a typed title.
+    /// Returns the draft for the builder's own page. A run in the URL replaces the draft's run.
     pub(super) fn open() -> Self {
         let mut draft = Self::saved();
         // The fragment may also be an anchor, such as the skip link's.
         if let Some(Ok(run)) = page::fragment().strip_prefix('#').map(run::read) {
-            let typed = draft.has_typed_title().then(|| draft.title.clone());
             draft = draft.with_run(&run);
-            draft.title = typed.unwrap_or(draft.title);
             if draft.save() {
                 // Otherwise a reload would undo later changes to the run.
                 page::write_address("#");
@@ -151,18 +135,9 @@ impl Draft {
     }
 }
 
-/// Returns the title that a run's author or the library gave it, which may be empty.
-fn title_of(run: &Scenario) -> String {
-    let title = match &*run.notes.title {
-        "" => entry_of(run).map_or("", |entry| entry.title),
-        title => title,
-    };
-    title.chars().take(MAX_TITLE).collect()
-}
-
 #[cfg(test)]
 mod tests {
-    use coordinator_engine::scenario::{Note, Trigger};
+    use coordinator_engine::scenario::{LIBRARY, Note, Trigger};
 
     use super::*;
 
@@ -191,23 +166,29 @@ mod tests {
     }
 
     #[test]
-    fn a_task_takes_the_title_of_its_run() {
-        let draft = Draft::default().with_run(&named("2pc-commit", "Why it blocks"));
-        assert_eq!(draft.title, "Why it blocks");
-        let library = named("2pc-abort", "");
-        assert_eq!(Some(&*draft.with_run(&library).title), entry_of(&library).map(|it| it.title));
+    fn the_title_of_a_run_is_not_that_of_its_task() {
+        for title in ["", "Crash C before it decides"] {
+            let draft = Draft::default().with_run(&named("2pc-coordinator-crash", title));
+            let draft = Draft { omits_faults: true, ..draft };
+            assert_eq!(draft.for_students().title, "");
+            assert_eq!(start_of(&draft).notes, Notes::default());
+            assert_eq!(draft.has_notes(), !title.is_empty());
+        }
     }
 
     #[test]
-    fn a_typed_title_yields_only_to_the_title_of_another_run() {
-        let start = named("2pc-coordinator-crash", "Why it blocks");
-        let mut draft = Draft { title: "Week 3".into(), ..Draft::default().with_run(&start) };
-        let title_with = |draft: &Draft, run: &Scenario| draft.clone().with_run(run).title;
-        assert_eq!(title_with(&draft, &start), "Week 3");
-        draft.omits_faults = true;
-        assert_eq!(title_with(&draft, &start), "Week 3");
-        assert_eq!(title_with(&draft, &named("2pc-abort", "")), "Week 3");
-        assert_eq!(title_with(&draft, &named("2pc-abort", "Week 4")), "Week 4");
+    fn a_typed_title_stays_with_another_run() {
+        let draft = Draft { title: "Week 3".into(), ..Draft::default() };
+        assert_eq!(draft.with_run(&named("2pc-abort", "Why")).for_students().title, "Week 3");
+    }
+
+    #[test]
+    fn the_notes_of_a_library_run_go_with_its_faults() {
+        for entry in LIBRARY.iter().filter(|entry| !entry.scenario().interventions.is_empty()) {
+            let draft =
+                Draft { omits_faults: true, ..Draft::default().with_run(&entry.scenario()) };
+            assert_eq!(start_of(&draft).notes, Notes::default(), "{}", entry.id);
+        }
     }
 
     fn start_of(draft: &Draft) -> Scenario {

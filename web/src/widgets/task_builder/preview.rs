@@ -6,6 +6,7 @@ use coordinator_engine::scenario::Link;
 use coordinator_learn::{judge::expression, task_link::TaskLink};
 use yew::prelude::*;
 
+use super::UNTITLED;
 use crate::{
     platform::page,
     routes::{self, embed::Embedding},
@@ -34,7 +35,7 @@ pub(super) fn Preview(PreviewProps { task, start }: &PreviewProps) -> Html {
     html! {
         <section class="task-preview" aria-label="Preview">
             <p class="about">{ "Preview" }</p>
-            <p class="task-preview-title">{ if task.title.trim().is_empty() { "Custom task" } else { task.title.as_str() } }</p>
+            <p class="task-preview-title">{ if task.title.trim().is_empty() { UNTITLED } else { task.title.as_str() } }</p>
             <p>{ &task.text }</p>
             <p><strong>{ "Goal: " }</strong>{ goal }</p>
             <p>{ task.block().ok().and_then(|(block, _)| block.offers()) }</p>
