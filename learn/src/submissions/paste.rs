@@ -60,18 +60,16 @@ impl Paste {
     pub fn read(text: &str) -> Self {
         let lines = text.split("\r\n").flat_map(|part| part.split(LINE_ENDS));
         let mut all: Vec<Submission> = Vec::new();
-        for Line { number, text, was_wrapped } in unwrapped(lines) {
+        let mut is_below_row = false;
+        for Line { number, text, is_row } in unwrapped(lines) {
             for NamedLink { name, target } in read_line(&text) {
-                // Mail moves a long link below the name that stood before it.
-                let is_below =
-                    |last: &Submission| last.target == Target::Nothing && last.line + 1 == number;
-                match all.last_mut() {
-                    Some(last) if was_wrapped && name.is_empty() && is_below(last) => {
-                        last.target = target;
-                    }
+                let may_be_mail = name.is_empty() && !is_row && !is_below_row;
+                match name_above(&mut all, number) {
+                    Some(above) if may_be_mail => above.target = target,
                     _ => all.push(Submission { line: number, name, target }),
                 }
             }
+            is_below_row = is_row;
             if all.len() > MAX_SUBMISSIONS {
                 break;
             }
@@ -81,6 +79,14 @@ impl Paste {
         all.truncate(MAX_SUBMISSIONS);
         Self { submissions: all, stopped_at }
     }
+}
+
+/// Returns the name that stands alone above a line, unless it follows a link that has no name, and
+/// so may belong to that one.
+fn name_above(all: &mut [Submission], line: usize) -> Option<&mut Submission> {
+    let (last, earlier) = all.split_last_mut()?;
+    let may_be_signature = earlier.last().is_some_and(|link| link.name.is_empty());
+    (last.target == Target::Nothing && last.line + 1 == line && !may_be_signature).then_some(last)
 }
 
 /// Returns the name and the target of each submission on a line.

@@ -45,6 +45,23 @@ fn names_are_read_from_spreadsheets_and_mail() {
 }
 
 #[test]
+fn a_name_above_a_link_belongs_to_it_only_in_mail() {
+    let [good, bad] = [SOLUTION, "2pc-commit"].map(|run| answer(&task(), run));
+    let (passed, unread) = (Mark::Passed, Mark::Unreadable);
+    for (text, expected) in [
+        (format!("Ann:\n{good}\n> Bo\n> <{bad}>"), &[("Ann", passed), ("Bo", Mark::Failed)][..]),
+        (format!("Ann\t\n\t{good}"), &[("Ann", unread), ("", passed)]),
+        (format!("Ann,\n,{good}"), &[("Ann", unread), ("", passed)]),
+        (format!("Name\tLink\n{good}"), &[("Name Link", unread), ("", passed)]),
+        (format!("{bad}\nAnn\n{good}"), &[("", Mark::Failed), ("Ann", unread), ("", passed)]),
+    ] {
+        let rows = grade(&task(), &text);
+        let rows: Vec<_> = rows.iter().map(|it| (&*it.name, it.mark)).collect();
+        assert_eq!(rows, expected, "{text}");
+    }
+}
+
+#[test]
 fn several_links_on_a_line_have_their_own_names() {
     let [good, bad] = [SOLUTION, "2pc-commit"].map(|run| answer(&task(), run));
     for (line, names, second) in [

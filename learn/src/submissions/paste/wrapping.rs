@@ -15,15 +15,18 @@ pub(super) struct Line {
     /// The one-based number of the first line.
     pub(super) number: usize,
     pub(super) text: String,
-    pub(super) was_wrapped: bool,
+    /// Whether the line looks like a row of a table, in which an empty cell has a meaning.
+    pub(super) is_row: bool,
 }
 
 /// Returns the lines without their marks of quoted mail, and with each wrapped link in one piece.
 pub(super) fn unwrapped<'a>(lines: impl Iterator<Item = &'a str>) -> impl Iterator<Item = Line> {
-    let lines: Vec<_> = lines.map(|line| line.trim_start_matches(['>', ' ']).trim()).collect();
+    let given: Vec<_> = lines.map(|line| line.trim_start_matches(['>', ' '])).collect();
+    let lines: Vec<_> = given.iter().map(|line| line.trim()).collect();
     let mut next = 0;
     std::iter::from_fn(move || {
         let mut text = (*lines.get(next)?).to_owned();
+        let is_row = given[next].contains('\t') || text.starts_with([',', ';', '|', '"']);
         next += 1;
         let number = next;
 
@@ -32,7 +35,7 @@ pub(super) fn unwrapped<'a>(lines: impl Iterator<Item = &'a str>) -> impl Iterat
             text.extend(lines[next..next + count].iter().copied());
             next += count;
         }
-        Some(Line { number, text, was_wrapped: next > number })
+        Some(Line { number, text, is_row })
     })
 }
 
