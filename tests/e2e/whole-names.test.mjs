@@ -58,6 +58,12 @@ suite('long labels', (test) => {
     );
   }
 
+  test('four fault chips are not clipped beside the diagram', async ({ page, open }) => {
+    await open('#/play/14N9lygcKABMBAQABAAoAFAECAAEAEAUDAAEABwINAQEDWUVTABAFAwABAAQAAQNZRVMACxcNBQ7unoTeBw');
+    await page.locator('.has-diagram .fault-chips li').nth(3).waitFor();
+    await assertWhole(page, CHIPS, [1280], { viewport: { width: 1280, height: 800 } });
+  });
+
   test('the fault chips of a comparison are not clipped', async ({ page, open }) => {
     await open('compare.html#/compare/m4-aborts-alone,2pc');
     await page.locator('.fault-chips li').nth(1).waitFor();
