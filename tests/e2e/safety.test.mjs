@@ -50,6 +50,15 @@ suite('the tab "Is it safe?"', (test) => {
     );
   }
 
+  test('"Ask your own question" checks the user’s run during a counterexample', async ({ page, open }) => {
+    await open('#/play/2pc-commit');
+    await tab(page, SAFE).click();
+    await button(question(page, BLOCK), 'Watch it happen').click();
+    await button(page, 'Back to your run').waitFor();
+    await page.getByRole('link', { name: 'Ask your own question' }).click();
+    await eventually(async () => assert.match(await fragment(page), /^#\/check\/2pc-commit/));
+  });
+
   test(
     '"Is it safe?" shows the harm of a changed rule, although the protocol also fails without it',
     async ({ page, open }) => {

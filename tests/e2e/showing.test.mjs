@@ -236,6 +236,8 @@ suite('a run that is shown to others', (test) => {
     await picture.goto(await page.evaluate(() => window.drawn));
     const bottom = (selector) => picture.evaluate((it) => document.querySelector(it).getBoundingClientRect().bottom, selector);
     assert.ok((await bottom('.caption')) <= (await bottom('foreignObject')));
+    assert.match(await picture.evaluate(() => document.querySelector('h2').textContent), /\(2PC\)$/);
+    assert.equal(await bottom('.power'), 0, 'a picture has no buttons');
   }, { viewport: { width: 1280, height: 720 } });
 
   test('is one HTML file, which plays from disk', async ({ page, open, browserContext, expectProblem }) => {

@@ -82,7 +82,7 @@ fn save_stage(props: &ExportFormatsProps) -> Callback<MouseEvent> {
     let run = props.run.clone();
     let written = saving::pixels(format!("{}-step.png", run.file_name()), &props.dispatch);
     Callback::from(move |_: MouseEvent| {
-        let drawn = picture::of_stage(&run.title());
+        let drawn = picture::of_stage(&format!("{} ({})", run.title(), run.name()));
         written.emit(drawn.ok_or_else(|| "the network view is not visible".into()));
     })
 }

@@ -29,7 +29,8 @@ impl Measure {
         match self {
             Self::Messages => (
                 "Messages",
-                "The number of messages between machines. Retries are counted separately.",
+                "The number of messages between machines. Retries are counted separately, and copies that the \
+                 network makes are not counted.",
             ),
             Self::FinalAcks => (
                 "Final acknowledgements",

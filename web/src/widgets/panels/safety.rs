@@ -51,13 +51,18 @@ pub(super) fn safety_panel(state: &State, at: &AtCursor, dispatch: &Dispatch) ->
 }
 
 fn check_link(state: &State, dispatch: &Dispatch) -> Html {
-    // The run that Check finds should open with its story.
+    // Like the answers above it, the question is about the user's run rather than a detour.
+    let mut own = state.clone();
+    own.run = state.detour.as_ref().map_or(&state.run, |detour| &detour.origin).clone();
+
     let dispatch = dispatch.clone();
     let leave = Dispatch::Pane(Callback::from(move |action| {
+        dispatch.dispatch(Action::Return);
         dispatch.dispatch(action);
+        // The run that Check finds should open with its story.
         dispatch.dispatch(Action::ShowPanel(Column::Story.details().number()));
     }));
-    link_to_screen("Ask your own question", false, Screen::Check, state, &leave)
+    link_to_screen("Ask your own question", false, Screen::Check, &own, &leave)
 }
 
 /// Renders the link to the checker of a design, a recording or a saga, whose verdict a general

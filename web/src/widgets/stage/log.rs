@@ -43,7 +43,13 @@ impl Log {
 
         let all = &input.at.snapshot.processes[id.index()].log;
         let last = |purpose| all.iter().rposition(|record| record.purpose == purpose);
-        let decision = if role.leads() { last(Purpose::Decision) } else { None };
+        // Once every database has a pre-commit record, that no longer tells them apart.
+        let has_pre_commit = |worker: ProcessId| {
+            let log = &input.at.snapshot.processes[worker.index()].log;
+            log.iter().any(|record| record.purpose == Purpose::PreCommit)
+        };
+        let shows_decision = role.leads() || setup.workers().into_iter().all(has_pre_commit);
+        let decision = if shows_decision { last(Purpose::Decision) } else { None };
         let essential = decision.or_else(|| last(Purpose::PreCommit));
 
         // These measures follow the style sheet.

@@ -108,6 +108,9 @@ fn every_size_shows_the_logged_decision_and_who_had_pre_commit() {
         let had: Vec<_> = cards[1..].iter().map(|card| shows(card, "pre-commit")).collect();
         assert_eq!(had, [true, false, false], "{room:?}");
 
+        let cards = content(&run("3pc-commit"), u32::MAX, room).cards;
+        assert!(cards.iter().all(|card| shows(card, "commit")), "{room:?}");
+
         // The end record follows the decision.
         let checkout = &content(&run("2pc-commit"), u32::MAX, room).cards[0];
         assert!(shows(checkout, "commit"), "{room:?}");
