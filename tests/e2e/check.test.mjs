@@ -148,7 +148,16 @@ suite('every schedule', (test) => {
     await page.getByText('Looks for a state in which some process has committed, and some process is down.').waitFor();
     await field(page, 'Expression').fill('blockd(p1) and up(p2)');
     await field(page, 'Expression').press('Tab');
-    await page.getByRole('alert').getByText(/unknown condition `blockd`. Did you mean `blocked`/).waitFor();
+    await page.getByRole('alert').getByText(/unknown condition blockd. Did you mean blocked/).waitFor();
+    await field(page, 'Expression').fill('');
+    await field(page, 'Expression').press('Enter');
+    await page.getByRole('alert').getByText(/^Enter an expression/).waitFor();
+    assert.equal(await page.getByText(/in which \./).count(), 0);
+    await field(page, 'Expression').fill('blocked(Inventory)');
+    await field(page, 'Expression').press('Enter');
+    await page.getByText('Looks for a state in which Inventory is blocked.').waitFor();
+    await startSearch(page);
+    await answer(page).getByRole('heading', { name: 'Reachable: Inventory is blocked.' }).waitFor();
     await field(page, 'Expression').fill('blocked(p1) and up(p2)');
     await field(page, 'Expression').press('Enter');
     await page.getByText('Looks for a state in which p1 is blocked, and p2 is up.').waitFor();

@@ -12,7 +12,7 @@ mod table;
 mod witness;
 
 use coordinator_engine::{
-    explore::{Scope, SearchSettings},
+    explore::{Goal, Scope, SearchSettings},
     scenario::Link,
 };
 use yew::prelude::*;
@@ -219,6 +219,9 @@ fn check_bar(check: &SearchHandle, settings: &SearchSettings, state: &State) -> 
             let variant = state.run.scenario().info().variant_of(&state.run.scenario().options);
             match settings.scope {
                 Scope::Full => format!("Full check of {}.", variant.name),
+                Scope::Single if settings.goal == Goal::Expression("".into()) => {
+                    format!("Advanced search of {}: the goal is empty.", variant.name)
+                }
                 Scope::Single => {
                     format!(
                         "Advanced search of {}: looks for {}.",

@@ -19,7 +19,7 @@ use crate::{
     platform::worker::WorkerHandle,
     routes::variants::offered,
     run::{
-        model::{labels, run::Run},
+        model::{check_names, labels, run::Run},
         store::{Action, Dispatch},
     },
     widgets::{
@@ -67,7 +67,13 @@ pub(crate) struct CheckFormProps {
 pub(crate) fn CheckForm(props: &CheckFormProps) -> Html {
     let CheckFormProps { run, settings, code, worker, dispatch, .. } = props;
     let (wrong, say) = use_wrong((run.clone(), Some(settings.clone())));
-    let words = use_goal_words(worker, code, settings);
+    let setup = &run.trace.setup;
+    let words = use_goal_words(worker, code, settings).map(|words| match words {
+        Ok(words) if !check_names::has_short_names(&settings.goal, setup) => {
+            Ok(labels::with_display_names(setup, &words).into())
+        }
+        other => other,
+    });
     let choices = use_default_shards(Choices::new(run, (wrong.clone(), say.clone()), dispatch));
 
     let is_unbounded = settings.budget.unbounded;
@@ -235,6 +241,9 @@ fn expression(ask: &Asking, words: Option<GoalWords>) -> Html {
     let onsubmit = edit.reform(Submitted::accept);
     let (description, error) = match words {
         None => (None, None),
+        Some(Err(_)) if text.is_empty() => {
+            (None, Some(format!("Enter an expression, such as `{FIRST_EXPRESSION}`.").into()))
+        }
         Some(Ok(description)) => (Some(description), None),
         Some(Err(why)) => (None, Some(labels::sentence(&why).into())),
     };

@@ -24,6 +24,7 @@ use crate::{
     },
     widgets::{
         check_notes::check_notes,
+        controls::notices::quoting,
         controls::{
             icon::{Icon, icon},
             term::term,
@@ -75,7 +76,7 @@ pub(crate) fn outcome(
         Stage::Failed(why) => html! {
             <>
                 { answer("wrong", Icon::Warning, "The check could not run") }
-                <p role="alert">{ labels::sentence(why) }</p>
+                <p role="alert">{ quoting(&labels::sentence(why)) }</p>
                 { smaller_cases(&search.state.named_cases(), false, &runs(dispatch)) }
             </>
         },

@@ -16,11 +16,16 @@ pub(crate) fn of_scenario(checked: &Checked, scenario: &Scenario) -> Checked {
     with_display_names(checked, &simulate(scenario).with_shop_names().setup)
 }
 
-/// Returns the result with the display names of `setup` in its sentences. The answer to an
-/// expression keeps the names that the user typed.
+/// Returns whether a goal is an expression in which the user has typed a short name. The sentences
+/// about such a goal keep the short names.
+pub(crate) fn has_short_names(goal: &Goal, setup: &Setup) -> bool {
+    matches!(goal, Goal::Expression(text) if labels::with_display_names(setup, text) != **text)
+}
+
+/// Returns the result with the display names of `setup` in its sentences.
 pub(crate) fn with_display_names(checked: &Checked, setup: &Setup) -> Checked {
     let quotes_user =
-        matches!(checked.report.goal, Goal::Expression(_)) && checked.deciding_caveat().is_none();
+        has_short_names(&checked.report.goal, setup) && checked.deciding_caveat().is_none();
     let mut checked = checked.clone();
 
     let Checked { report, properties, bounds, notes, .. } = &mut checked;

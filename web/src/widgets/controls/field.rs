@@ -5,7 +5,10 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use super::term::{of_field, term};
+use super::{
+    notices::quoting,
+    term::{of_field, term},
+};
 use crate::platform::typing;
 
 /// Renders a control whose label links to the glossary. `about` is its tooltip.
@@ -26,7 +29,7 @@ pub(crate) fn field(
             <label for={id} title={about}>{ name }</label>
             <div class="control">{ control }</div>
             if let Some(error) = error {
-                <p class="error" role="alert">{ error }</p>
+                <p class="error" role="alert">{ quoting(&error) }</p>
             }
         </div>
     }
