@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { assertAccessible } from './harness/axe.mjs';
 import { openShare } from './harness/header.mjs';
-import { PHONE } from './harness/layout.mjs';
+import { PHONE, outOfView } from './harness/layout.mjs';
 import { live } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
 import { button, link, showPanel } from './harness/play.mjs';
@@ -116,6 +116,7 @@ suite('a question', (test) => {
 suite('the Concepts page', (test) => {
   test('opens with the core terms, and folds the others by topic', async ({ page, open }) => {
     await open('learn/concepts/index.html');
+    await search(page).getByRole('searchbox').waitFor();
     const core = page.locator('.glossary a:visible');
     assert.equal(await core.count(), 26);
     assert.equal(await core.first().textContent(), 'Transactions');
@@ -183,6 +184,7 @@ suite('a task that a visitor makes', (test) => {
     await student.goto(address);
     await student.getByText('Take p1 away.').waitFor();
     await student.getByText('You may crash a process.').waitFor();
+    assert.deepEqual(await student.evaluate(outOfView, ['.goal', '.stage-slot', '.play-button']), []);
     await assertAccessible(student);
     await student.getByRole('button', { name: /^Process p1, / }).press('Enter');
     await student.getByRole('menuitem', { name: 'Crash here' }).waitFor();

@@ -426,6 +426,7 @@ suite('the interview drill', (test) => {
     await button(drill, 'Ask me a question').click();
     await button(drill, 'Show the answer').click();
     await button(drill, 'I knew it').click();
+    await drill.getByText('You have finished these questions for today.').waitFor();
     await drill.getByText('You will see this question again in 7 days.').waitFor();
   }, STILL);
 });

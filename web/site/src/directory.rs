@@ -34,8 +34,12 @@ pub(crate) fn of(pages: &[(Page, Body)], manual: &Manual) -> Directory {
     // The list of mistakes is the catalogue, which is indexed as a page.
     let lists = Kind::ALL.into_iter().filter(|kind| *kind != Kind::Mistake).map(of_list);
     let tools = TOOL_PAGES.iter().filter(|tool| !tool.aliases.is_empty()).map(of_tool);
-    let course: Vec<Found<'_>> =
-        in_order.chain(LIBRARY.iter().map(of_run)).chain(lists).chain(tools).collect();
+    let course: Vec<Found<'_>> = in_order
+        .chain(LIBRARY.iter().map(of_run))
+        .chain(lists)
+        .chain(tools)
+        .chain([drill()])
+        .collect();
 
     let catalogue = pages.iter().map(|(page, _)| page).filter(|page| catalogue::is(page));
     let sheets = sheets::entries(pages.iter().map(|(page, _)| page));
@@ -117,6 +121,17 @@ fn of_tool<'a>(tool: &ToolPage) -> Found<'a> {
     };
     let names = tool.aliases.iter().map(|name| (Part::Name, *name));
     (entry, names.chain([(Part::Title, tool.title), (Part::Summary, tool.summary)]).collect())
+}
+
+fn drill<'a>() -> Found<'a> {
+    let (title, about) = ("Drill", "Practise the interview questions with flash cards.");
+    let entry = Entry {
+        kind: "Tool".into(),
+        address: format!("learn/{}/index.html#drill", Kind::Interview.folder()),
+        title: title.into(),
+        about: about.into(),
+    };
+    (entry, vec![(Part::Name, "drill"), (Part::Title, title), (Part::Summary, about)])
 }
 
 fn of_list<'a>(kind: Kind) -> Found<'a> {

@@ -48,6 +48,9 @@ pub(crate) fn list(kind: Kind, pages: &[(Page, Body)], head_tags: &str) -> Strin
             catalogue::TITLE,
         );
     }
+    if kind == Kind::Concept {
+        main += SEARCH;
+    }
     if kind == Kind::Reference {
         let _ = write!(
             main,

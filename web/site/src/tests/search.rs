@@ -30,6 +30,8 @@ fn spelling_slips_and_whole_questions_are_forgiven() {
         ("How do you keep data consistent across microservices?", "consistency-across"),
         ("Design a money transfer between accounts on different shards", "transfer-between"),
         ("How do you change a workflow while sagas are running?", "operating-sagas"),
+        ("drill", "interview/index.html#drill"),
+        ("flash cards", "interview/index.html#drill"),
         ("reconciliation", "operating-sagas"),
         ("monitor sagas", "operating-sagas"),
         ("event sourcing", "concepts/event-publishing"),

@@ -151,6 +151,9 @@ fn Round(RoundProps { questions }: &RoundProps) -> Html {
         Stage::Rated(place, answer, Rated { words, is_kept }) => {
             let next = html! {
                 <>
+                    if deck.due.is_empty() {
+                        <p role="status"><strong>{ "You have finished these questions for today." }</strong></p>
+                    }
                     <div class="player-row">
                         <button type="button" class="primary" onclick={ask}>{ "Next question" }</button>
                         <p role="status">{ words }</p>
