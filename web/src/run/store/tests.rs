@@ -99,12 +99,6 @@ fn noted(state: &State, cursors: &[u32]) -> Action {
 }
 
 #[test]
-fn a_new_note_does_not_pause_playback() {
-    let state = open("2pc-commit");
-    assert!(after(state.clone(), [Action::Play, noted(&state, &[4])]).is_playing());
-}
-
-#[test]
 fn playing_stops_at_a_note_and_goes_on_from_there() {
     let state = open("2pc-commit");
     let state = after(state.clone(), [noted(&state, &[0, 4, 9]), Action::Play]);

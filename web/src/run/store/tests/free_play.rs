@@ -236,3 +236,9 @@ fn the_offered_repairs_leave_nobody_waiting() {
         );
     }
 }
+
+#[test]
+fn a_new_note_does_not_pause_playback() {
+    let state = open("2pc-commit");
+    assert!(after(state.clone(), [Action::Play, noted(&state, &[4])]).is_playing());
+}
