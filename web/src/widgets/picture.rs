@@ -42,7 +42,7 @@ pub(crate) fn of_stage(title: &str) -> Option<String> {
     let font = window.get_computed_style(&words).ok()??.get_property_value("font-size").ok()?;
     let (title, scene) = (escaped(title), scene.outer_html());
     let html = format!(
-        r#"<style>.flight,.arrows{{animation:none!important}} {NOT_DRAWN}{{display:none}}
+        r#"<style>.flight,.arrows{{animation:none!important}} {NOT_DRAWN}{{display:none!important}}
 .stage-slot{{height:{picture}px;overflow:hidden}} .narration{{min-height:0}} .scene{{grid-template-rows:auto auto minmax(0,1fr)}}</style>
 <h2 style="padding:10px 12px;font-size:18px">{title}</h2><div class="exported" style="display:grid;height:{height}px;--caption:{font}">{scene}</div>"#
     );
