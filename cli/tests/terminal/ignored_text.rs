@@ -99,13 +99,13 @@ fn a_stored_run_keeps_a_line_separator_in_a_comment() {
 #[test]
 fn assumptions_may_end_in_yml() {
     let saved = |name| (name, "version: 1\nmachines: 3");
-    let (yml, yaml) = (saved("a.yaml.assumptions.yml"), saved("a.yaml.assumptions.yaml"));
+    let (short, long) = (saved("a.yaml.assumptions.yml"), saved("a.yaml.assumptions.yaml"));
     for line in ["check a.yaml", "check .", "check a.yaml a.yaml.assumptions.yml"] {
-        let err = run_among(&[("a.yaml", SAGA), yml], line).exits(2).err;
+        let err = run_among(&[("a.yaml", SAGA), short], line).exits(2).err;
         assert!(err.starts_with("coordinator: a.yaml.assumptions.yml:2:"), "{err}");
         assert_eq!(err.lines().count(), 1, "{err}");
     }
-    run_among(&[("a.yaml", SAGA), yml, yaml], "check a.yaml").is_refused_with(&[yml.0, yaml.0]);
+    run_among(&[("a.yaml", SAGA), short, long], "check a.yaml").is_refused_with(&[short.0, long.0]);
 }
 
 #[test]

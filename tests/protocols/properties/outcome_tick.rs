@@ -35,7 +35,7 @@ fn seeded(seed: u32) -> Trace {
 /// Returns the latest tick at which a participant, or else a leader's transaction, is first decided.
 fn last_decision(trace: &Trace) -> Option<u32> {
     let family = trace.scenario.info().family;
-    let decides = |event: &Event, id: ProcessId| match event {
+    let is_decision = |event: &Event, id: ProcessId| match event {
         // A shard may abort a transaction before its client learns of that.
         Event::Noted { note: Note::Ended { transaction, .. }, .. } => {
             family == ProtocolFamily::Transactions && *transaction == id.0
@@ -43,7 +43,8 @@ fn last_decision(trace: &Trace) -> Option<u32> {
         _ => event.process() == Some(id) && event.new_decision().is_some(),
     };
     let first = |id| {
-        (0..trace.len()).find(|step| trace.events_of(*step).iter().any(|event| decides(event, id)))
+        (0..trace.len())
+            .find(|step| trace.events_of(*step).iter().any(|event| is_decision(event, id)))
     };
 
     let setup = &trace.setup;

@@ -125,11 +125,11 @@ fn a_third_run_is_tried_without_any_number() {
 
 #[test]
 fn a_pool_is_tried_with_enough_runs_to_empty_it() {
-    let job = r#"{
+    let job = r"{
         let slot = 0
         transaction { if free == {} { lost = true; return } slot = min(free); free -= slot }
         free += slot
-    }"#;
+    }";
     let source = with_job("free = {1, 2, 3, 4}, lost = false", job, "not A.lost");
     assert!(failure(&source).sentence.contains("5 runs"));
 }

@@ -66,7 +66,7 @@ pub(super) fn with_named_steps(scenario: &Scenario) -> Scenario {
 /// a table, or the last index in one, so they exceed it by two.
 pub(super) fn largest_size(scenario: &Scenario) -> usize {
     let lab = scenario.program.as_ref().and_then(Program::lab);
-    let numbers = lab.map_or_default(|it| it.numbers());
+    let numbers = lab.map_or_default(coordinator_lab::Program::numbers);
     let sizes = numbers.into_iter().map(|number| (number as usize).saturating_add(2));
     sizes.filter(|size| *size <= MAX_SUGGESTED).fold(LARGEST, usize::max)
 }

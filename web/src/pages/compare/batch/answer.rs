@@ -29,15 +29,15 @@ pub(super) fn answer(counts: &Counts, caveats: &[Option<String>]) -> Html {
 pub(super) fn sentence(counts: &Counts, caveats: &[Option<String>]) -> String {
     let names = counts.names();
     let statistics = counts.protocols.iter().map(|protocol| &protocol.statistics);
-    let named: Vec<_> = names.iter().map(String::as_str).zip(statistics).collect();
+    let results: Vec<_> = names.iter().map(String::as_str).zip(statistics).collect();
     if counts.running {
         "Simulating…".into()
-    } else if named.iter().any(|(_, statistics)| statistics.tally.runs == 0) {
+    } else if results.iter().any(|(_, statistics)| statistics.tally.runs == 0) {
         "The simulation stopped before every protocol had run.".into()
     } else if caveats.iter().any(Option::is_some) {
         "These protocols had different faults or sizes, so their shares are not comparable.".into()
     } else {
-        headline(&named)
+        headline(&results)
     }
 }
 

@@ -5,6 +5,7 @@ use coordinator_engine::{
         history::{History, Row, SerialRun, Statement, VersionState},
         verdict::{Anomaly, Occurrence, Reason, Ruling, TransactionReason, Verdict},
     },
+    program::workload::Key,
     snapshot::Snapshot,
     trace::Trace,
 };
@@ -56,7 +57,7 @@ impl<'a> Facts<'a> {
     /// Returns whether the total of two keys means something: both are money, or the script adds them.
     pub(super) fn can_add(&self, keys: [u8; 2]) -> bool {
         let workload = &self.history.workload;
-        keys.iter().all(|key| workload.key(*key).is_some_and(|key| key.is_money()))
+        keys.iter().all(|key| workload.key(*key).is_some_and(Key::is_money))
             || workload
                 .checked_total()
                 .is_some_and(|added| keys.iter().all(|key| added.contains(key)))
