@@ -58,14 +58,30 @@ struct NamedLink {
 impl Paste {
     /// Reads a text with any line endings. Blank lines are skipped, but keep their numbers.
     pub fn read(text: &str) -> Self {
+        // If a name is left over after such pairs, each name may instead belong to the link above it.
+        let (paste, paired) = Self::read_pairing(text, true);
+        let is_followed_by_name = |place: &usize| {
+            paste.submissions.get(place + 1).is_some_and(|next| next.target == Target::Nothing)
+        };
+        let is_ambiguous = paired.len() > 1 && paired.iter().any(is_followed_by_name);
+        if is_ambiguous { Self::read_pairing(text, false).0 } else { paste }
+    }
+
+    /// Also returns the places of the submissions that have their name from the line above their
+    /// link, which none has unless it `pairs`.
+    fn read_pairing(text: &str, pairs: bool) -> (Self, Vec<usize>) {
+        let mut paired = Vec::new();
         let lines = text.split("\r\n").flat_map(|part| part.split(LINE_ENDS));
         let mut all: Vec<Submission> = Vec::new();
         let mut is_below_row = false;
         for Line { number, text, is_row } in unwrapped(lines) {
             for NamedLink { name, target } in read_line(&text) {
-                let may_be_mail = name.is_empty() && !is_row && !is_below_row;
+                let may_be_mail = pairs && name.is_empty() && !is_row && !is_below_row;
                 match name_above(&mut all, number) {
-                    Some(above) if may_be_mail => above.target = target,
+                    Some(above) if may_be_mail => {
+                        above.target = target;
+                        paired.push(all.len() - 1);
+                    }
                     _ => all.push(Submission { line: number, name, target }),
                 }
             }
@@ -77,7 +93,7 @@ impl Paste {
 
         let stopped_at = all.get(MAX_SUBMISSIONS).map(|unread| unread.line);
         all.truncate(MAX_SUBMISSIONS);
-        Self { submissions: all, stopped_at }
+        (Self { submissions: all, stopped_at }, paired)
     }
 }
 

@@ -53,6 +53,16 @@ fn a_name_above_a_link_belongs_to_it_only_in_mail() {
         (format!("Ann\t\n\t{good}"), &[("Ann", unread), ("", passed)]),
         (format!("Ann,\n,{good}"), &[("Ann", unread), ("", passed)]),
         (format!("Name\tLink\n{good}"), &[("Name Link", unread), ("", passed)]),
+        (
+            format!("Answers\n{good}\nAnn\n{bad}\nBo"),
+            &[
+                ("Answers", unread),
+                ("", passed),
+                ("Ann", unread),
+                ("", Mark::Failed),
+                ("Bo", unread),
+            ],
+        ),
         (format!("{bad}\nAnn\n{good}"), &[("", Mark::Failed), ("Ann", unread), ("", passed)]),
     ] {
         let rows = grade(&task(), &text);
