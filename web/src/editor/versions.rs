@@ -140,6 +140,19 @@ impl Versions {
         Self::of(self.0.iter().cloned().chain(imported))
     }
 
+    /// Moves the mark of a task's last passing solution to the text that has it in `other`, if any.
+    pub(crate) fn copy_pass(&mut self, task: &str, other: &Self) {
+        let Some(passing) = other.0.iter().find(|it| it.passes.contains(task)) else { return };
+        for version in &mut self.0 {
+            if version.text == passing.text {
+                version.passes.insert(task.into());
+            } else if version.passes.remove(task) {
+                // It must not rotate away as a snapshot.
+                version.automatic = false;
+            }
+        }
+    }
+
     /// Returns the list without the versions that `is_dropped` selects.
     pub(crate) fn without(&self, is_dropped: impl Fn(&Version) -> bool) -> Self {
         Self(self.0.iter().filter(|it| !is_dropped(it)).cloned().collect())

@@ -324,6 +324,9 @@ impl<'a> Merge<'a> {
         let cause = if opens_import { Cause::Import } else { Cause::Outranked };
 
         let mut versions = both.backups.versions.with_imported(&imported.backups.versions);
+        if opens_import {
+            versions.copy_pass(&location.key(), &imported.backups.versions);
+        }
         let is_new =
             |text: &&Rc<str>| starter.is_work(location, text) && open.text.as_ref() != Some(text);
         let replaced = other.text.as_ref().filter(is_new);

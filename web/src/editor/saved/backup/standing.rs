@@ -15,7 +15,7 @@ enum Standing {
     /// One of those with other white space or with answers, or code that was carried over unchanged.
     Touched,
     Work,
-    /// An edit of a solution that has passed.
+    /// A text of a solved task that is not known to pass.
     PassedBefore,
     Passing,
 }
@@ -86,8 +86,8 @@ impl Side {
         match last_pass {
             Some(version) if *version.text == **text => Standing::Passing,
             Some(_) => Standing::PassedBefore,
-            // Earlier releases did not record which text passed.
-            None if has_passed => Standing::Passing,
+            // Neither a link to progress nor an earlier release says which text passed.
+            None if has_passed => Standing::PassedBefore,
             None if location.is_lab() && self.is_carried(stored) => Standing::Touched,
             None => Standing::Work,
         }

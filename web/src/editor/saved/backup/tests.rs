@@ -239,6 +239,30 @@ fn a_passing_solution_beats_a_later_one_that_has_not_passed() {
 }
 
 #[test]
+fn an_imported_solution_keeps_its_pass_against_an_older_one() {
+    let [old, new] = ["old", "new"].map(|source| {
+        let storage = written(&TASK, source);
+        SavedDocument::open(storage, TASK).pass(source);
+        storage
+    });
+    let earlier = export(old.values());
+    import(old, &export(new.values()));
+    import(old, &earlier);
+    assert_eq!(texts(old, &TASK)[0], "new");
+}
+
+#[test]
+fn a_later_draft_of_a_task_that_was_solved_elsewhere_replaces_no_solution() {
+    let (passing, draft) = (written(&TASK, "passing"), Memory::new());
+    SavedDocument::open(passing, TASK).pass("passing");
+    let later = json!({"source": "draft", "passed": true, "edited": 2e12});
+    draft.write(&TASK.key(), Some(&later.to_string()));
+    for (to, from) in [(passing, draft), (draft, passing)] {
+        assert_eq!(merged_sources(to, from, &TASK)[0], "passing");
+    }
+}
+
+#[test]
 fn the_open_text_stays_if_either_time_is_unknown() {
     for location in locations() {
         let (undated, dated) = (Memory::new(), written(&location, "dated"));
