@@ -95,6 +95,8 @@ pub(super) struct State {
     pub(super) opened: u32,
     pub(super) shared: Option<Shared>,
     pub(super) settings: Settings,
+    /// The source of the saga that was open before this one, and its settings, which *Undo* restores.
+    previous: Option<(Rc<str>, Settings)>,
     pub(super) check: Rc<Check>,
     pub(super) python: Python,
     /// The owner of the open draft, once an import has added to the saga.
@@ -132,6 +134,7 @@ impl State {
             opened: 0,
             saved,
             shared: None,
+            previous: None,
             check: Rc::default(),
             python: Python::Unknown,
             draft_owner: Owner::unique(),

@@ -28,7 +28,10 @@ impl State {
 
         if let Some(other) = other {
             let front = self.front;
-            self.saved.metadata.settings = Some(Settings::default());
+            if !self.draft.assumptions.is_empty() {
+                self.saved.keep(Cause::Edit);
+            }
+            self.switch_settings(source);
             self.saved.edit(source, self.saved.now());
             self.draft = Draft { source: source.into(), ..other };
             self.saved.set(self.draft.to_text());
@@ -38,6 +41,16 @@ impl State {
             self.set_source(self.draft.name_after(source), source);
         }
         self.revise(true);
+    }
+
+    /// Gives another saga the default settings, or its own if it was open before the present one.
+    pub(super) fn switch_settings(&mut self, source: &str) {
+        let own = self.previous.as_ref().filter(|(previous, _)| previous.trim() == source.trim());
+        let next = own.map_or_else(Settings::default, |(_, settings)| *settings);
+        let present = self.saved.metadata.settings.replace(next).unwrap_or_default();
+        if !is_cleared(&self.draft.source) {
+            self.previous = Some((self.draft.source.clone(), present));
+        }
     }
 
     fn set_source(&mut self, name: Rc<str>, source: &str) {

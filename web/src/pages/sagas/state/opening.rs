@@ -64,7 +64,7 @@ impl State {
     fn replace_with(&mut self, draft: &Draft, is_trusted: bool) {
         let settings = self.saved.metadata.settings;
         if draft.source.trim() != self.draft.source.trim() {
-            self.saved.metadata.settings = Some(Settings::default());
+            self.switch_settings(&draft.source);
         }
         let has_backup = self.saved.replace(&draft.to_text(), self.saved.now());
         if self.saved.has_refused {
@@ -246,6 +246,34 @@ mod tests {
                 assert_eq!((tab.draft, tab.settings), expected, "{actions:?}");
             }
         }
+    }
+
+    #[test]
+    fn an_undone_replacement_or_deletion_restores_the_settings() {
+        let own = with_choices(Memory::new());
+        let typed = |text: &str| Action::Type(text.into());
+        for actions in [
+            [Action::Paste(SECOND.into()), Action::Replace(own.draft.clone())],
+            [typed(""), typed(&own.draft.source)],
+        ] {
+            let mut state = with_choices(Memory::new());
+            for action in actions {
+                state.update(action);
+            }
+            assert_eq!((&state.draft, state.settings), (&own.draft, own.settings));
+        }
+    }
+
+    #[test]
+    fn clearing_a_short_source_keeps_its_assumptions_in_a_version() {
+        let mut state = State::load(Memory::new());
+        state
+            .update(Action::OpenFiles { definition: None, assumptions: Some("version: 1".into()) });
+        for text in ["v", "ve", "v"] {
+            state.update(Action::Type(text.into()));
+        }
+        let mut versions = state.saved.versions.all().iter();
+        assert!(versions.any(|it| &*Draft::from_text(&it.text).assumptions == "version: 1"));
     }
 
     #[test]
