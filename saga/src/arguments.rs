@@ -9,6 +9,19 @@ use crate::{
     names::{Targets, is_direction_name, is_place_name, may_name_place},
 };
 
+/// The expressions of Step Functions whose value differs from one state to the next.
+const VOLATILE: [&str; 9] = [
+    "States.UUID(",
+    "States.MathRandom(",
+    "$uuid(",
+    "$random(",
+    "$now(",
+    "$millis(",
+    "$$.State.",
+    "$states.context.State.",
+    ".Task.Token",
+];
+
 /// A scalar or an unknown value in the payload of a call.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Argument {
@@ -26,9 +39,21 @@ pub(crate) struct Argument {
 impl Argument {
     fn agrees(&self, other: &Self) -> bool {
         match (&self.identity, &other.identity) {
+            _ if VOLATILE.iter().any(|part| self.text.contains(part)) => false,
             (Some(own), Some(other)) => own == other,
             _ => self.text == other.text,
         }
+    }
+
+    /// Returns the path of the innermost list that has this argument, unless that is the whole payload.
+    fn list(&self) -> Option<&[String]> {
+        let is_position = |key: &String| key.trim_matches(['[', ']']).parse::<usize>().is_ok();
+        let place = self.path.iter().rposition(is_position).filter(|place| *place > 0)?;
+        Some(&self.path[..place])
+    }
+
+    fn is_in_list_of(&self, other: &Self) -> bool {
+        self.list().is_some() && self.list() == other.list()
     }
 
     fn is_directed(&self) -> bool {
@@ -94,5 +119,14 @@ pub(crate) fn disagreements(
         let message = format!("{state} passes {value} as {name}, where {step} passes {other}");
         Some(Caveat::new(CaveatKind::OtherValue, own.line, &message).of_read(undo, &own.text))
     };
-    arguments.iter().filter_map(caveat).collect()
+    let omissions = candidates.iter().filter_map(|item| {
+        let kept = arguments.iter().find(|it| it.is_in_list_of(item))?;
+        if arguments.iter().any(|it| it.path == item.path || it.agrees(item)) {
+            return None;
+        }
+        let [state, value, step] = [*undo, &item.text, *step].map(quoted);
+        let message = format!("{state} passes a list without {value}, which {step} passes in it");
+        Some(Caveat::new(CaveatKind::OtherValue, kept.line, &message).of_read(undo, &item.text))
+    });
+    arguments.iter().filter_map(caveat).chain(omissions).collect()
 }

@@ -36,6 +36,12 @@ fn only_the_ids_and_places_of_a_step_and_its_compensation_are_compared() {
         (json!({ "url": "/north/hold" }), json!({ "url": "/north/release" }), false),
         (json!({ ":s": "HELD", ":n": 1 }), json!({ ":s": "CANCELLED", ":n": -1 }), false),
         (json!({ "Payload.$": "$" }), json!({ "Payload.$": "$.a" }), false),
+        (json!({ "seats": ["12A", "12B"] }), json!({ "seats": ["12A"] }), true),
+        (json!({ "seats": ["12A", "12B"] }), json!({ "seats": ["12A", "12B"] }), false),
+        (json!({ "holdId.$": "States.UUID()" }), json!({ "holdId.$": "States.UUID()" }), true),
+        (json!({ "id.$": "$$.State.Name" }), json!({ "id.$": "$$.State.Name" }), true),
+        (json!({ "id.$": "$$.Execution.Id" }), json!({ "id.$": "$$.Execution.Id" }), false),
+        (json!({ "traceId.$": "States.UUID()" }), json!({ "traceId.$": "States.UUID()" }), false),
         (json!({ "traceId": "a" }), json!({ "traceId": "b" }), false),
     ] {
         let mut definition = order(json!({}));
