@@ -9,7 +9,7 @@ use super::{Budget, CRASH, Effort, NONE, Row, Size, TWO_CRASHES, row};
 use crate::{program::Program, scenario::Scenario};
 
 /// The budget of a probe. A series of crashes gets three times as much.
-const STATES: u32 = 20_000;
+const STATES: u32 = 50_000;
 /// The numbers in a source that may limit retries or restarts.
 const LIMITS: core::ops::RangeInclusive<u8> = 3..=100;
 /// The longest series of crashes.
