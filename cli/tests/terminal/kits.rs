@@ -161,8 +161,9 @@ fn check_example(language: &'static str, anchor: &str, bug: &str) {
     };
     let start = project.build();
     // Without faults, the Lab skips symmetric combinations of votes, so the votes must be given.
+    // With only one crash, it also skips the symmetric orders of a broadcast.
     for faults in
-        ["--crashes 0 --votes yes,yes", "--crashes 0 --votes no,yes", "--crashes 1 --recoveries 1"]
+        ["--crashes 0 --votes yes,yes", "--crashes 0 --votes no,yes", "--crashes 2 --recoveries 1"]
     {
         let flags = format!("--participants 2 --no-reduction {faults}");
         let words: Vec<_> =
