@@ -169,7 +169,8 @@ suite('saga definitions in the Lab', (test) => {
         Type: 'AWS::Serverless::StateMachine',
         Properties: { Definition: definition },
       });
-      const query = { StartAt: 'GetReport', States: { GetReport: { Type: 'Task', Resource: ARN, End: true } } };
+      const task = { Type: 'Task', Resource: `${ARN}report`, End: true };
+      const query = { StartAt: 'GetReport', States: { GetReport: task } };
       await open(SAGA);
       await pick(
         page,
