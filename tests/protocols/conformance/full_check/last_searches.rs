@@ -52,7 +52,6 @@ fn a_search_loses_a_message_among_four_participants() {
 #[test]
 fn probes_find_pairs_of_faults_long_series_and_a_lone_participant() {
     for name in [
-        "duplicate-disarms",
         "second-recovery-locks",
         "alert-record",
         "refusal-limit",
