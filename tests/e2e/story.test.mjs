@@ -225,7 +225,8 @@ suite('the outcome', (test) => {
   test(
     'a copy that reaches a busy service is called too early, and a later one charges twice without an inbox',
     async ({ page, open }) => {
-      await open('#/play/1ilTARAQAEnNhZ2EtY2hvcmVvZ3JhcGhlZAIDAgoFAQIBAAIBAgEADvTvw_IH@999');
+      await open('#/play/1ilTARAQAEnNhZ2EtY2hvcmVvZ3JhcGhlZAIDAgoFAQIBAAIBAgEADvTvw_IH');
+      await page.keyboard.press('End');
       await outcome(page)
         .getByText(/The copy came too early/)
         .waitFor();
