@@ -255,7 +255,7 @@ fn an_imported_solution_keeps_its_pass_against_an_older_one() {
 fn a_later_draft_of_a_task_that_was_solved_elsewhere_replaces_no_solution() {
     let (passing, draft) = (written(&TASK, "passing"), Memory::new());
     SavedDocument::open(passing, TASK).pass("passing");
-    let later = json!({"source": "draft", "passed": true, "edited": 2e12});
+    let later = json!({"source": "draft", "passed": true, "edited": 2_000_000_000_000_u64});
     draft.write(&TASK.key(), Some(&later.to_string()));
     for (to, from) in [(passing, draft), (draft, passing)] {
         assert_eq!(merged_sources(to, from, &TASK)[0], "passing");
