@@ -51,6 +51,8 @@ fn only_the_ids_and_places_of_a_step_and_its_compensation_are_compared() {
         definition["States"]["ReserveStock"]["Parameters"] = step;
         definition["States"]["ChargeCard"]["Parameters"] = json!({ "b.$": "$.b", "c.$": "$.c" });
         definition["States"]["ReleaseStock"]["Parameters"] = undo.clone();
+        // With the same function and parameters, it would repeat the step.
+        definition["States"]["ReleaseStock"]["Resource"] = json!("${Release}");
         assert_eq!(has(&definition, CaveatKind::OtherValue), differs, "{undo}");
     }
 }
