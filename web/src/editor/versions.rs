@@ -22,7 +22,7 @@ pub(crate) struct Version {
     /// The storage keys of the tasks and stages whose last passing solution this is.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) passes: BTreeSet<String>,
-    /// What took the place of the text. A snapshot has none, nor has a version of an earlier release.
+    /// The reason that the text was replaced. Snapshots and versions of earlier releases have none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) cause: Option<Cause>,
 }

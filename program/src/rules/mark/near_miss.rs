@@ -28,7 +28,7 @@ const MAX_EDITS: usize = 2;
 pub(in crate::rules) struct NearMiss<'a> {
     pub(in crate::rules) written: &'a str,
     pub(in crate::rules) name: String,
-    /// What the condition tests, if the string is declared as something else.
+    /// The subject of the condition, if the string is declared as something else.
     subject: Subject,
 }
 

@@ -26,7 +26,7 @@ pub(super) struct Side {
     pub(super) record: Record,
 }
 
-/// What is known about the starter of a document.
+/// The source of the starter with which a document is compared.
 #[derive(Clone, Copy)]
 pub(super) enum Starter<'a> {
     /// The starter is among the [templates](Location::templates).
