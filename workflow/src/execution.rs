@@ -168,11 +168,24 @@ impl Execution {
     /// Returns the number of forward tasks that may fail in addition to the
     /// [bounds](crate::Bounds::steps): one for each [fallback](Workflow::fallbacks) that has been
     /// called. It takes a failure to reach a fallback, so nothing could otherwise fail from then on.
+    ///
+    /// Code can also fall back on another request of the same step, such as the next warehouse,
+    /// which looks like a retry with a new key. Only the step with the most such requests counts,
+    /// because the runs of a saga that retries every step would otherwise multiply.
     pub fn further_failures(&self, workflow: &Workflow) -> u8 {
-        let called = self.history.called & workflow.fallbacks();
-        let retries = workflow.retries(called - self.history.succeeded);
+        let called = self.history.called & workflow.after_failure;
+        if called.is_empty() {
+            return 0;
+        }
+
+        let fallbacks = workflow.fallbacks();
+        let further = workflow.requests().map(|requests| {
+            let firsts = u32::from(!(requests & called & fallbacks).is_empty());
+            (requests & called).len() - firsts
+        });
+        let (sum, most) = further.fold((0, 0), |(sum, most), own| (sum + own, own.max(most)));
         // Any larger count is reduced to the maximum anyway.
-        let count = u8::try_from((called - retries).len()).unwrap_or(u8::MAX);
+        let count = u8::try_from(called.len() - sum + most).unwrap_or(u8::MAX);
         count.min(Workflow::MAX_FURTHER_FAILURES)
     }
 

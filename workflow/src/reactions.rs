@@ -150,8 +150,7 @@ impl Reactions {
         repeatable
     }
 
-    /// Returns the tasks that a run without faults can call, and the other requests of their steps,
-    /// such as a retry with a new key.
+    /// Returns the tasks that a run without faults can call.
     pub(crate) fn faultless(&self) -> TaskSet {
         let mut reached = Vec::<TaskSet>::new();
         for node in &self.nodes {
@@ -165,10 +164,7 @@ impl Reactions {
             reached.push(later.fold(own, |all, tasks| all | tasks));
         }
 
-        let called = reached.pop().unwrap_or(TaskSet::EMPTY);
-        let steps = self.effects.iter().flat_map(|it| &it.requests);
-        let alike = steps.filter(|requests| requests.iter().any(|it| called.contains(*it)));
-        called | alike.flatten().copied().collect()
+        reached.pop().unwrap_or(TaskSet::EMPTY)
     }
 
     /// Returns a copy with only the marked reactions. An input that leads to any other reaction is

@@ -25,7 +25,8 @@ pub struct Workflow {
     opposites: Vec<TaskSet>,
     steps: TaskSet,
     forward: TaskSet,
-    fallbacks: TaskSet,
+    /// The steps that only a failure reaches. In code, each request of a step is one.
+    pub(crate) after_failure: TaskSet,
     pivots: TaskSet,
     optional: TaskSet,
     handovers: TaskSet,
@@ -91,7 +92,7 @@ impl Workflow {
         Ok(Self {
             steps,
             forward: steps | on_path,
-            fallbacks: steps - flow::faultless(&definition),
+            after_failure: steps - flow::faultless(&definition),
             pivots: with(|role| matches!(role, Role::Step { pivot: true, .. })),
             optional: with(|role| matches!(role, Role::Step { optional: true, .. })),
             handovers: with(|role| *role == Role::Handover),
@@ -131,7 +132,7 @@ impl Workflow {
             hosts,
             flow: self.flow.repeating(reactions.repeatable()),
             forward: self.task_ids().filter(|it| !reactions.recovery.contains(it)).collect(),
-            fallbacks: self.steps - reactions.faultless(),
+            after_failure: self.steps - reactions.faultless(),
             reactions: Some(Box::new(reactions)),
             ..self.clone()
         }
@@ -232,10 +233,15 @@ impl Workflow {
         self.steps
     }
 
-    /// Returns the steps that only a failure reaches. They allow
-    /// [further failures](crate::Execution::further_failures).
-    pub const fn fallbacks(&self) -> TaskSet {
-        self.fallbacks
+    /// Returns the steps that only a failure reaches, without the further requests of other steps.
+    pub fn fallbacks(&self) -> TaskSet {
+        let usual = self.requests().filter(|it| !(*it - self.after_failure).is_empty());
+        usual.fold(self.after_failure, |fallbacks, requests| fallbacks - requests)
+    }
+
+    /// Returns whether some run may allow [further failures](crate::Execution::further_failures).
+    pub fn has_further_failures(&self) -> bool {
+        !self.after_failure.is_empty()
     }
 
     /// Returns the steps after which the saga must complete.

@@ -293,9 +293,9 @@ fn stated_bounds(
         },
     ];
 
-    if bounds.steps > 0 && !workflow.fallbacks().is_empty() {
+    if bounds.steps > 0 && workflow.has_further_failures() {
         stated.push(format!(
-            "One more may fail for each fallback that a run has called, up to {}. A fallback is a step that only a failure reaches",
+            "One more may fail for each fallback that a run has called, up to {}. A fallback is a step or a request that only a failure reaches",
             Workflow::MAX_FURTHER_FAILURES
         ));
     }

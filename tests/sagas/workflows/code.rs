@@ -137,7 +137,7 @@ fn the_simulator_reproduces_every_finding_of_code() {
     for seed in seeds(60).chain([BOTH_ABANDONED]) {
         let (workflow, review) = check(seed, 3);
         // The generator records no further failure for a fallback.
-        let is_partial = !review.gaps.is_empty() || !workflow.fallbacks().is_empty();
+        let is_partial = !review.gaps.is_empty() || workflow.has_further_failures();
         assert!(!review.stopped_early || is_partial, "seed {seed}");
         for finding in review.defects.iter().chain(&review.requirements) {
             let violated = play(&workflow, &finding.run, seed);

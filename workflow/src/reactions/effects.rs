@@ -93,11 +93,10 @@ impl Workflow {
         self.effects().is_none_or(|it| !it.forgetful.contains(&task))
     }
 
-    /// Returns all of these requests but the first of each step.
-    pub(crate) fn retries(&self, requests: TaskSet) -> TaskSet {
+    /// Returns the requests of each step that has several.
+    pub(crate) fn requests(&self) -> impl Iterator<Item = TaskSet> {
         let steps = self.effects().into_iter().flat_map(|it| &it.requests);
-        let later = steps.flat_map(|step| step.iter().filter(|it| requests.contains(**it)).skip(1));
-        later.copied().collect()
+        steps.map(|requests| requests.iter().copied().collect())
     }
 
     /// Returns the applied requests of a step if they exceed its [limit](super::Reaction::limits).

@@ -54,9 +54,9 @@ export class Walk {
         slow.line,
         `\`${slow.declared.name}\` is repeated more than ${MAX_SLOW_RETRIES} times with other calls in between; limit the loop`,
       );
-    if (this.#failed.size === 0) for (const call of execution.calls) this.recorder.usual.add(call.declared.name);
+    if (this.#failed.size === 0) for (const { key, declared } of execution.calls) this.recorder.usual.set(key, declared.name);
     for (const { key, declared } of execution.calls)
-      if (declared.role === 'step' && !this.recorder.usual.has(declared.name)) this.#fallbacks.set(key, declared.name);
+      if (declared.role === 'step' && !this.recorder.usual.has(key)) this.#fallbacks.set(key, declared.name);
     const timers = only ? [] : [...execution.timers];
     const changes = this.#changes(execution.calls, timers);
     const edges = execution.calls.flatMap((call) => this.#edges(call, Boolean(only) && call !== only));
@@ -162,11 +162,13 @@ export class Walk {
     return { abandons, starts };
   }
 
-  /** It takes a failure to reach a fallback, so each allows one more. The retries of a fallback allow none. */
+  /** It takes a failure to reach a fallback, so each allows one more. So do the further requests of one step. */
   #furtherFailures() {
-    const succeeded = [...this.#fallbacks].filter(([key]) => this.#polled.has(key));
-    const others = [...this.#fallbacks].filter(([key]) => !this.#polled.has(key));
-    return Math.min(succeeded.length + new Set(others.map(([, name]) => name)).size, MAX_FURTHER_FAILURES);
+    const usual = new Set(this.recorder.usual.values());
+    const steps = [...Map.groupBy(this.#fallbacks.values(), (name) => name)];
+    const further = steps.map(([name, requests]) => requests.length - Number(!usual.has(name)));
+    const fallbacks = steps.filter(([name]) => !usual.has(name));
+    return Math.min(fallbacks.length + Math.max(0, ...further), MAX_FURTHER_FAILURES);
   }
 
   /** @param {Call} call */

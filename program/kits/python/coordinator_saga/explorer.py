@@ -13,7 +13,7 @@ from .branches import Branches
 from .declaration import Declared
 from .run import Bounds, Request, Run, Unsupported
 from .runtime import Input, Reaction, Runtime, unsupported
-from .tree import Edge, Node
+from .tree import Edge, Entry, Node
 from .values import Leaves, Table, differs
 
 MAX_EXECUTIONS = 50_000
@@ -60,7 +60,7 @@ class Explorer:
         self._unexplored = [_Path(Edge("start"), None)]
         self._unexplored_faults: list[_Path] = []
         """These paths wait for all runs without faults, which show the steps that are fallbacks."""
-        self._usual_calls: set[str | None] = set()
+        self._usual_calls: set[Entry] = set()
         self._withheld: dict[object, _Path] = {}
         """A path for each failure that the bounds exclude, by the failure and the last calls before it."""
         self._expected: dict[Declared, dict[str, Request]] | None = None
@@ -169,9 +169,10 @@ class Explorer:
         """Replays a path, and then adds nodes along their first edges until the run ends."""
         outcome = yield from self._replay(run, path)
         while isinstance(outcome, Reaction):
-            if not path.has_fault:
-                self._usual_calls.update(it.declared.name for it in outcome.starts if it.declared)
             node = self._observe(run, outcome, path.depth)
+            if not path.has_fault:
+                self._usual_calls.update(it.task() for it in node.starts)
+                run.fallbacks.clear()
             self._add(run, node, outcome, path)
             if node.end:
                 return

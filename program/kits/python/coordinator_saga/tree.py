@@ -22,6 +22,10 @@ class Entry(NamedTuple):
     repeats: bool = False
     keywords: tuple[str, ...] = ()
 
+    def task(self) -> Entry:
+        """Returns what all calls have in common that the check takes for one task."""
+        return Entry(self.name, 0, self.instance, attempts=self.attempts, failures=self.failures, repeats=self.repeats)
+
     def to_json(self) -> dict[str, object]:
         failures = [{"name": it.name, "kind": it.kind, "retried": it.retried} for it in self.failures]
         fields = {**self._asdict(), "failures": failures}

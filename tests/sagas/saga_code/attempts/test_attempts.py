@@ -90,7 +90,12 @@ ATTEMPTS: dict[str, list[Attempt]] = {
     ],
     "clock.mjs": [
         (INCONCLUSIVE, "reads the clock", []),
-        (PASS, "", [("Date.now() < expiresAt", "true"), ("const expiresAt = Date.now() + 600_000;", "")]),
+        (INCONCLUSIVE, "reads the clock", [
+            ("Date.now() < expiresAt", "new Intl.DateTimeFormat().format() !== ''"),
+            ("const expiresAt = Date.now() + 600_000;", ""),
+        ]),
+        (INCONCLUSIVE, "reads the clock", [(".format()", ".formatToParts()[0].value")]),
+        (PASS, "", [("formatToParts()", "formatToParts(0)")]),
     ],
     "clock.py": [
         (INCONCLUSIVE, "reads the clock", []),
@@ -105,7 +110,10 @@ ATTEMPTS: dict[str, list[Attempt]] = {
             ("import uuid", "import functools, time\nnow = functools.partial(time.time)"),
             ("uuid.uuid4().int", "now()"),
         ]),
-        (PASS, "", [("assert now() > expires_at", "")]),
+        (INCONCLUSIVE, "reads a random number", [("import functools", "import os, functools"),
+                                                 ("now()", "os.urandom(1)[0] + 2")]),
+        (INCONCLUSIVE, "reads a random number", [("import os", "import secrets"), ("os.urandom", "secrets.token_bytes")]),
+        (PASS, "", [("token_bytes(1)", "token_bytes(16)")]),
     ],
     "formula-method.py": [
         (INCONCLUSIVE, "ship", []),
@@ -176,6 +184,15 @@ ATTEMPTS: dict[str, list[Attempt]] = {
         (DEFECT, "bookRail stays applied", []),
         (DEFECT, "bookBus stays applied", [("refund, cancelAir", "refund, cancelRail, cancelAir")]),
         (PASS, "", [("refund, cancelRail", "refund, cancelBus, cancelRail")]),
+    ],
+    "next-warehouse.py": [
+        (DEFECT, "ignored-failure", []),
+        (PASS, "", [("            raise\n    return warehouse", "            raise\n    raise SoldOut")]),
+        (DEFECT, "stays applied", [("release(order_id, reserved)", "release(order_id, warehouses[0])")]),
+    ],
+    "next-warehouse.mjs": [
+        (DEFECT, "stays applied", []),
+        (PASS, "", [("await reserveIn(", "const warehouse = await reserveIn("), ("warehouse: 'east'", "warehouse")]),
     ],
     # No check can know of a status that neither the code nor the declaration names.
     "omitted-status.py": [
