@@ -41,6 +41,15 @@ impl<'a> Steps<'a> {
         self.may_undo(task, step) && self.names[task].has_plain_clause(&self.names[step], &all)
     }
 
+    /// Returns whether a task is named like the undoing of a step that no task follows, as when a
+    /// catcher of the last step skips the rollback.
+    fn is_cut_off(&self, task: usize, step: usize) -> bool {
+        let (name, other) = (&self.names[task], &self.names[step]);
+        self.machine.tasks().all(|(id, _)| !self.precedes(step, id))
+            && name.subject() == other.subject()
+            && self.fit(task, step) >= Fit::Possible
+    }
+
     /// Returns the steps that a task undoes, with the main one first, and the evidence.
     pub(super) fn undone_by(&self, task: usize) -> Option<(Vec<usize>, &'static str)> {
         let name = &self.names[task];
@@ -50,7 +59,9 @@ impl<'a> Steps<'a> {
                 (*step, "It runs only after a failure, and its resource reverses that of the step")
             }
             None if name.may_only_read() => return None,
-            None => self.named_by(task).filter(|(step, _)| self.may_undo_by_name(task, *step))?,
+            None => self.named_by(task).filter(|(step, _)| {
+                self.may_undo_by_name(task, *step) || self.is_cut_off(task, *step)
+            })?,
         };
 
         // Cancelling a booking also cancels its confirmation.
