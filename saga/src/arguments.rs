@@ -6,7 +6,7 @@
 use crate::{
     Caveat, CaveatKind,
     error::quoted,
-    names::{Targets, is_direction_name, is_place_name, may_name_place},
+    names::{Targets, is_direction_name, is_location_name, is_place_name, may_name_place},
 };
 
 /// The expressions of Step Functions whose value differs from one state to the next.
@@ -33,6 +33,8 @@ pub(crate) struct Argument {
     pub(crate) text: String,
     /// A text that is equal for equal values, if the value is known.
     pub(crate) identity: Option<String>,
+    /// The index of the state from whose reply the value comes.
+    pub(crate) reply: Option<usize>,
     pub(crate) line: u32,
 }
 
@@ -43,6 +45,30 @@ impl Argument {
             (Some(own), Some(other)) => own == other,
             _ => self.text == other.text,
         }
+    }
+
+    /// Returns the rest of the path to another value, if that is a part of this one.
+    fn path_to<'a>(&self, part: &'a Self) -> Option<&'a str> {
+        let rest = part.identity.as_ref()?.strip_prefix(self.identity.as_ref()?)?;
+        Some(rest).filter(|rest| self.is_read() && rest.starts_with(['.', '[']))
+    }
+
+    /// Returns whether this is the whole input of its state, which has every id.
+    fn is_whole(&self) -> bool {
+        ["$", "$states.input"].contains(&&*self.text) && !is_place_name(&self.name)
+    }
+
+    /// Returns the name of the location that this argument gives, unless a call gets its value too.
+    fn lone_location(&self, others: &[&Self]) -> Option<&str> {
+        let has = |it: &&Self| {
+            it.is_whole()
+                || it.agrees(self)
+                || it.path_to(self).is_some()
+                || (it.name == self.name && !it.name.is_empty())
+                || it.text.contains(&self.text)
+        };
+        let name = self.path.iter().chain([&self.name]).rfind(|key| is_location_name(key))?;
+        (self.text != "null" && !others.iter().any(has)).then_some(name)
     }
 
     /// Returns the path of the innermost list that has this argument, unless that is the whole payload.
@@ -75,6 +101,43 @@ fn targets<'a>(arguments: &[&'a Argument]) -> Targets<'a> {
 pub(crate) fn disagreements(
     (step, given): &(&str, Vec<&Argument>),
     (undo, arguments): &(&str, Vec<&Argument>),
+) -> Vec<Caveat> {
+    let mut caveats = other_values((step, &parts(given)), (undo, &parts(arguments)));
+    let mut add = |argument: &Argument, line: u32, message: String| {
+        caveats.push(
+            Caveat::new(CaveatKind::OtherValue, line, &message).of_read(undo, &argument.text),
+        );
+    };
+
+    let [state, step] = [*undo, *step].map(quoted);
+    for own in arguments {
+        let value = quoted(&own.text);
+        let is_list = |it: &&&Argument| {
+            it.name != own.name && it.path_to(own).is_some_and(|rest| rest.starts_with('['))
+        };
+        if let Some(name) = own.lone_location(given).map(quoted) {
+            add(own, own.line, format!("{state} passes {value} as {name}, and {step} does not"));
+        } else if let Some(list) = given.iter().find(is_list).map(|it| quoted(&it.text)) {
+            add(own, own.line, format!("{state} passes only {value}, where {step} passes {list}"));
+        }
+    }
+    for (theirs, own) in given.iter().filter_map(|it| Some((it, arguments.first()?))) {
+        if let Some(name) = theirs.lone_location(arguments).map(quoted) {
+            let value = quoted(&theirs.text);
+            add(theirs, own.line, format!("{step} passes {value} as {name}, and {state} does not"));
+        }
+    }
+    caveats
+}
+
+fn parts<'a>(arguments: &[&'a Argument]) -> Vec<&'a Argument> {
+    arguments.iter().copied().filter(|it| !it.is_whole()).collect()
+}
+
+/// Returns a caveat for each argument that both calls have, but with different values.
+fn other_values(
+    (step, given): (&str, &[&Argument]),
+    (undo, arguments): (&str, &[&Argument]),
 ) -> Vec<Caveat> {
     let (sent, kept) = (targets(given), targets(arguments));
     // The calls may order the arguments that have no name freely.
@@ -112,7 +175,7 @@ pub(crate) fn disagreements(
             return None;
         }
 
-        let [state, value, step] = [*undo, &own.text, *step].map(quoted);
+        let [state, value, step] = [undo, &own.text, step].map(quoted);
         let name = if first.name.is_empty() { "an argument".into() } else { quoted(&first.name) };
         let other =
             if first.text == own.text { "another value".into() } else { quoted(&first.text) };
@@ -124,7 +187,7 @@ pub(crate) fn disagreements(
         if arguments.iter().any(|it| it.path == item.path || it.agrees(item)) {
             return None;
         }
-        let [state, value, step] = [*undo, &item.text, *step].map(quoted);
+        let [state, value, step] = [undo, &item.text, step].map(quoted);
         let message = format!("{state} passes a list without {value}, which {step} passes in it");
         Some(Caveat::new(CaveatKind::OtherValue, kept.line, &message).of_read(undo, &item.text))
     });

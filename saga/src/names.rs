@@ -8,7 +8,8 @@ mod effect;
 mod opposites;
 
 pub(crate) use arguments::{
-    Targets, is_direction_name, is_key_name, is_place_name, is_reason, may_name_place,
+    Targets, is_direction_name, is_key_name, is_location_name, is_place_name, is_reason,
+    may_name_place,
 };
 
 const NOTIFY: &str = "notify notifying notification notifier alert inform";

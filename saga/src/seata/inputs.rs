@@ -42,7 +42,7 @@ pub(super) fn arguments(input: &Node) -> Vec<Argument> {
         let name =
             key.or_else(|| variable.filter(|_| is_variable(text))).unwrap_or_default().into();
         let (path, text, line) = (path.to_vec(), text.into(), node.line);
-        all.push(Argument { path, name, text, identity: Some(plain), line });
+        all.push(Argument { path, name, text, identity: Some(plain), reply: None, line });
     }
 
     let mut all = Vec::new();
@@ -70,14 +70,17 @@ fn read_by(state: &State) -> impl Iterator<Item = &str> {
     names.map(|it| it.trim_matches(['\'', '"', ' '])).filter(|it| !it.starts_with('_'))
 }
 
+/// Returns the variables of a task's `Output`.
+fn set_by(state: &State) -> impl Iterator<Item = &str> {
+    state.task().into_iter().flat_map(|task| &task.output).map(|(name, _)| name.as_str())
+}
+
 /// Returns the steps whose compensation reads nothing but their own `Output`, which an exception
 /// leaves unset (`ServiceTaskHandlerInterceptor`). The engine passes null for a missing variable, so
 /// any other variable, or the user's acceptance, may mean that the compensation can do without it.
 pub(super) fn blind_steps(chart: &Chart, accepted: &[Acceptance]) -> BTreeSet<usize> {
     let routed = chart.routed();
-    let sets = |state: &State, name: &str| {
-        state.task().is_some_and(|task| task.output.iter().any(|(own, _)| own == name))
-    };
+    let sets = |state: &State, name: &str| set_by(state).any(|own| own == name);
     let is_blind = |step: &usize| {
         let state = &chart.states[*step];
         let Some(undo) = state.task().and_then(|task| task.compensation) else { return false };
@@ -109,7 +112,7 @@ pub(super) fn reliance(chart: &Chart, blind: &BTreeSet<usize>) -> Reliance {
         for name in read_by(state) {
             readers.entry(name).or_default().insert(&state.name);
         }
-        for (name, _) in state.task().into_iter().flat_map(|task| &task.output) {
+        for name in set_by(state) {
             setters.entry(name).or_default().insert(&state.name);
         }
     }
@@ -137,13 +140,7 @@ pub(super) fn reliance(chart: &Chart, blind: &BTreeSet<usize>) -> Reliance {
         let Some(undo) = step.task().and_then(|task| task.compensation) else { continue };
         let undo = &chart.states[undo];
         all.caveats.extend(unevaluated(undo));
-        // The step's own result may identify its effect as well as its arguments do.
-        let mut passed = call(undo);
-        let results = step.task().into_iter().flat_map(|task| &task.output);
-        passed
-            .1
-            .retain(|it| results.clone().all(|(name, _)| !it.text.contains(&format!("[{name}]"))));
-        all.caveats.extend(arguments::disagreements(&call(step), &passed));
+        all.caveats.extend(disagreements(chart, index, undo));
         for name in read_by(undo).filter(|name| !has(&readers, name, step)) {
             if !setters.contains_key(name) && !readers.contains_key(name) {
                 all.caveats.insert(caveat(
@@ -165,6 +162,29 @@ pub(super) fn reliance(chart: &Chart, blind: &BTreeSet<usize>) -> Reliance {
         all.fields.entry("the start parameters".into()).or_default().insert(name.into());
     }
     all
+}
+
+/// Returns a caveat for each value that a compensation may not share with the step at `index`.
+fn disagreements(chart: &Chart, index: usize, undo: &State) -> Vec<Caveat> {
+    let step = &chart.states[index];
+    // The step's own result may identify its effect as well as its arguments do.
+    let (name, mut passed) = call(undo);
+    passed.retain(|it| set_by(step).all(|name| !it.text.contains(&format!("[{name}]"))));
+    let mut caveats = arguments::disagreements(&call(step), &(name, passed));
+
+    let later =
+        chart.reach([index], |it| it.successors().into_iter().chain(it.handlers()).collect());
+    let is_shared = |name: &&str| read_by(step).chain(set_by(step)).any(|own| own == *name);
+    for name in read_by(undo).filter(is_shared) {
+        let mut others = later.iter().filter(|it| **it != index).map(|it| &chart.states[*it]);
+        if let Some(setter) = others.find(|it| set_by(it).any(|own| own == name)) {
+            let clause =
+                format!("which {} sets after {}", quoted(&setter.name), quoted(&step.name));
+            let fix = format!("Give the `Output` of {} another name", quoted(&setter.name));
+            caveats.push(Caveat { fix, ..caveat(CaveatKind::OtherValue, undo, name, &clause) });
+        }
+    }
+    caveats
 }
 
 /// Returns a caveat for each expression of a compensation that may read any variable.

@@ -17,7 +17,7 @@ use crate::{
     arguments::{self, Argument},
     caveat::Reliance,
     error::quoted,
-    names::Name,
+    names::{Name, is_place_name},
 };
 
 /// The documented fields of the context object. `RedriveTime` exists only after a redrive.
@@ -80,7 +80,37 @@ fn disagreements(machine: &StateMachine, roles: &Roles, uses: &BTreeSet<Use>) ->
     let pairs = roles.rows.values().flat_map(|row| {
         row.assumption.undoes.iter().filter_map(|step| call(step).zip(call(&row.task)))
     });
-    pairs.flat_map(|(step, undo)| arguments::disagreements(&step, &undo)).collect()
+    let differing = pairs.flat_map(|(step, undo)| arguments::disagreements(&step, &undo));
+    let late = roles.rows.values().flat_map(|row| {
+        let arguments = passed.get(&*row.task).into_iter().flatten();
+        arguments.filter_map(|it| from_later_reply(machine, &row.task, &row.assumption.undoes, it))
+    });
+    differing.chain(late).collect()
+}
+
+/// Returns a caveat if a compensation takes an id from the reply of a task that runs after its
+/// steps. That reply may have replaced the id that they got or returned.
+fn from_later_reply(
+    machine: &StateMachine,
+    undo: &str,
+    steps: &[String],
+    argument: &Argument,
+) -> Option<Caveat> {
+    let supplier = argument.reply.filter(|_| is_place_name(&argument.name))?;
+    let task = &machine.states[supplier].name;
+    let precedes = |(id, state): &(usize, &State)| {
+        steps.contains(&state.name)
+            && machine.after(*id).contains(&supplier)
+            && !machine.after(supplier).contains(id)
+    };
+    let (_, step) = machine.states.iter().enumerate().find(precedes)?;
+    let [state, value, source, step] = [undo, &argument.text, task, &step.name].map(quoted);
+    let message = format!(
+        "{state} passes {value} from the reply of {source}, which runs after {step} and may return another value"
+    );
+    let caveat = Caveat::new(CaveatKind::OtherValue, argument.line, &message);
+    let fix = format!("Give {source} a place of its own for its reply, such as a `ResultPath`");
+    (!steps.contains(task)).then(|| Caveat { fix, ..caveat.of_read(undo, &argument.text) })
 }
 
 /// Returns a caveat for each task that alerts the placeholder of a fix. `inputs` has the text of

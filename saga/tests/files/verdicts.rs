@@ -151,6 +151,17 @@ fn a_constant_without_a_name_is_compared_if_it_may_be_a_place() {
 }
 
 #[test]
+fn a_variable_that_a_later_task_sets_again_is_doubtful() {
+    for (variable, is_doubtful) in [("orderId", true), ("paymentId", false)] {
+        let output = format!(r#""charge", "Output": {{"{variable}": "$.#root"}}"#);
+        let source =
+            passing(r#""$.[orderId]""#, r#""$.[orderId]""#).replace(r#""charge""#, &output);
+        let caveats = check(&source).caveats;
+        assert_eq!(caveats.iter().any(|it| it.kind == CaveatKind::OtherValue), is_doubtful);
+    }
+}
+
+#[test]
 fn an_acceptance_covers_no_other_doubt_about_its_read() {
     let source = passing(r#""$.[orderId]""#, r#""$.[userId]""#);
     let report = check(&source);

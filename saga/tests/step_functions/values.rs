@@ -38,6 +38,14 @@ fn only_the_ids_and_places_of_a_step_and_its_compensation_are_compared() {
         (json!({ "Payload.$": "$" }), json!({ "Payload.$": "$.a" }), false),
         (json!({ "seats": ["12A", "12B"] }), json!({ "seats": ["12A"] }), true),
         (json!({ "seats": ["12A", "12B"] }), json!({ "seats": ["12A", "12B"] }), false),
+        (json!({ "seats.$": "$.a" }), json!({ "seat.$": "$.a[0]" }), true),
+        (json!({ "warehouse": "north" }), json!({ "id.$": "$.a" }), true),
+        (json!({ "id.$": "$.a" }), json!({ "id.$": "$.a", "warehouse.$": "$.b" }), true),
+        (json!({ "warehouse": { "id": "north" } }), json!({ "warehouse": "south" }), true),
+        (json!({ "warehouse": { "id": "north" } }), json!({ "warehouse": "north" }), false),
+        (json!({ "warehouse.$": "$.a.b" }), json!({ "order.$": "$.a" }), false),
+        (json!({ "warehouse.$": "$.a" }), json!({ "kind": "undo", "Payload.$": "$" }), false),
+        (json!({ "sku.$": "$.a", "id.$": "$.b" }), json!({ "id.$": "$.b" }), false),
         (json!({ "holdId.$": "States.UUID()" }), json!({ "holdId.$": "States.UUID()" }), true),
         (json!({ "id.$": "$$.State.Name" }), json!({ "id.$": "$$.State.Name" }), true),
         (json!({ "id.$": "$$.Execution.Id" }), json!({ "id.$": "$$.Execution.Id" }), false),
@@ -54,6 +62,33 @@ fn only_the_ids_and_places_of_a_step_and_its_compensation_are_compared() {
         // With the same function and parameters, it would repeat the step.
         definition["States"]["ReleaseStock"]["Resource"] = json!("${Release}");
         assert_eq!(has(&definition, CaveatKind::OtherValue), differs, "{undo}");
+    }
+}
+
+#[test]
+fn an_id_from_the_reply_of_a_later_task_is_doubtful() {
+    for (charged, read, is_doubtful) in [
+        (json!("$.site"), "$.site.id", true),
+        (json!("$.hold"), "$.hold.id", true),
+        (json!("$.payment"), "$.site.id", false),
+        (Value::Null, "$.site.id", false),
+    ] {
+        let mut definition = order(json!({}));
+        let states = &mut definition["States"];
+        states["ReserveStock"]["Parameters"] = json!({ "siteId.$": "$.site.id" });
+        states["ReserveStock"]["ResultPath"] = json!("$.hold");
+        states["ChargeCard"]["ResultPath"] = charged.clone();
+        states["ChargeCard"]["Next"] = json!("ShipOrder");
+        states["ChargeCard"].as_object_mut().unwrap().remove("End");
+        states["ShipOrder"] = states["ChargeCard"].clone();
+        states["ShipOrder"]["ResultPath"] = Value::Null;
+        states["ShipOrder"]["Next"] = json!("Shipped");
+        states["Shipped"] = json!({ "Type": "Succeed" });
+        states["RefundCard"]["ResultPath"] = Value::Null;
+        let name = if read.contains("site") { "siteId.$" } else { "holdId.$" };
+        states["ReleaseStock"]["Parameters"] = json!({ "siteId.$": "$.site.id", name: read });
+        states["ReleaseStock"]["Resource"] = json!("${Release}");
+        assert_eq!(has(&definition, CaveatKind::OtherValue), is_doubtful, "{charged}");
     }
 }
 

@@ -6,14 +6,25 @@ use super::{
     comparison::Comparison,
     doubts::is_uuid,
     ledger::{Progress, Request},
-    values::{Content, Set, is_position},
+    values::{Content, Part, Set, is_position},
 };
 use crate::{
     Caution, CautionKind,
     code::recording::Intent,
     error::quoted,
-    names::{Targets, is_direction_name, is_key_name, is_place_name, is_reason, may_name_place},
+    names::{
+        Targets, is_direction_name, is_key_name, is_location_name, is_place_name, is_reason,
+        may_name_place,
+    },
 };
+
+/// A way in which a compensation's argument differs from that of its request.
+#[derive(Clone, Copy)]
+enum Doubt {
+    Other,
+    Lone,
+    Shortened,
+}
 
 impl Comparison<'_, '_> {
     /// Returns the outermost ids of each name. An argument overrides the field of an order that both
@@ -78,21 +89,86 @@ impl Comparison<'_, '_> {
         places.map(|(name, _)| (*name).into()).collect()
     }
 
-    /// Returns a caution for each id or place in which the call and its request disagree.
+    /// Returns the names of the locations in one call's arguments that the other call lacks. A call
+    /// does not name one by passing a whole input, such as an order.
+    fn lone_locations(&self, arguments: Option<usize>, other: &Set) -> Vec<String> {
+        let values = self.values;
+        let is_record = |value: &usize| self.is_input(*value) && values.text(*value).is_none();
+        let records =
+            values.fields(arguments).into_iter().map(|(_, value)| value).filter(is_record);
+        let passed = values.ids(records);
+        let is_lone = |part: &&Part<'_>| {
+            let mut ids = &values.ids([part.value]) - &passed;
+            ids.retain(|id| !values.is_missing(*id));
+            !ids.is_empty() && !values.overlap(&ids, other)
+        };
+        let locations =
+            values.content(arguments).parts.iter().filter(|it| is_location_name(it.name));
+        locations.filter(is_lone).map(|part| part.name.into()).collect()
+    }
+
+    /// Returns the names of the request's lists of which the call gets only some items.
+    fn shortened_lists(&self, request: &Request<'_>) -> Vec<String> {
+        let values = self.values;
+        let sent = values.content(request.arguments);
+        let is_shortened = |list: &&Part<'_>| {
+            let items: Set = values.items(list.value).unwrap_or_default().iter().copied().collect();
+            let mut holders = BTreeMap::<usize, usize>::new();
+            for id in items.iter().flat_map(|item| values.ids([*item])) {
+                *holders.entry(id).or_default() += 1;
+            }
+            // An item that the request also names by itself is the only one that it is about.
+            let is_telling = |id: &usize| {
+                holders[id] == 1 && sent.depths.get(id).is_some_and(|it| *it > list.depth)
+            };
+            let marks = items.iter().map(|item| values.ids([*item]).into_iter().filter(is_telling));
+            let (kept, lost): (Vec<Set>, _) = marks
+                .map(Set::from_iter)
+                .filter(|ids| !ids.is_empty())
+                .partition(|ids| values.mentions(&self.given.ids, ids));
+            let is_emptied = |part: &Part<'_>| {
+                part.name == list.name && values.items(part.value).is_some_and(<[usize]>::is_empty)
+            };
+            !lost.is_empty() && (!kept.is_empty() || self.given.parts.iter().any(is_emptied))
+        };
+        sent.parts.iter().filter(is_shortened).map(|list| list.name.into()).collect()
+    }
+
+    /// Returns a caution for each id, place or list in which the call and its request disagree.
     pub(super) fn other_values(&self, request: &Request<'_>, line: u32) -> Vec<Caution> {
         let (call, step) = (quoted(&self.declared.name), quoted(request.step));
-        let caution = |name: &str| {
+        let caution = |(name, doubt): (String, Doubt)| {
             let argument = match name.parse::<u16>() {
                 Ok(position) => format!("argument {}", u32::from(position) + 1),
-                Err(_) => quoted(name),
+                Err(_) => quoted(&name),
             };
-            let message = format!(
-                "{call} and {step} get different values for {argument}, so {call} may undo the wrong thing"
-            );
+            let message = match doubt {
+                Doubt::Other => format!(
+                    "{call} and {step} get different values for {argument}, so {call} may undo the wrong thing"
+                ),
+                Doubt::Lone => format!(
+                    "Only one of {call} and {step} gets {argument}, so {call} may act in another place"
+                ),
+                Doubt::Shortened => format!(
+                    "{call} gets only some of the items that {step} gets in {argument}, so the others may stay applied"
+                ),
+            };
             Caution::new(CautionKind::OtherValue, line, &message, "Pass both the same value")
-                .about([&self.declared.name, name])
+                .about([&*self.declared.name, &name])
         };
-        self.other_places(request).iter().map(|name| caution(name)).collect()
+
+        let mut locations = self.lone_locations(self.arguments, &request.ids(self.values));
+        // The step's result may say where the request is kept.
+        if !self.has_result(request) {
+            locations.extend(self.lone_locations(request.arguments, &self.given.ids));
+        }
+        // One name has one acceptance, and so one caution, of which the later ones here say more.
+        let mut doubts = BTreeMap::new();
+        doubts.extend(locations.into_iter().map(|name| (name, Doubt::Lone)));
+        doubts
+            .extend(self.shortened_lists(request).into_iter().map(|name| (name, Doubt::Shortened)));
+        doubts.extend(self.other_places(request).into_iter().map(|name| (name, Doubt::Other)));
+        doubts.into_iter().map(caution).collect()
     }
 
     /// Returns a caution if the call follows a refusal, and has no key by which its service could

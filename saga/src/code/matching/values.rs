@@ -145,6 +145,10 @@ impl<'a> Values<'a> {
         if let Value::Text(text) = &self.table[value] { Some(text) } else { None }
     }
 
+    pub(super) fn items(&self, value: usize) -> Option<&'a [usize]> {
+        if let Value::List(items) = &self.table[value] { Some(items) } else { None }
+    }
+
     pub(super) fn is_number(&self, value: usize) -> bool {
         self.text(value).and_then(number).is_some()
     }

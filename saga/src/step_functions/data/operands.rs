@@ -8,7 +8,7 @@ use super::{
 };
 use crate::{
     arguments::Argument,
-    names::{is_place_name, may_name_place},
+    names::may_name_place,
     step_functions::{canonical, types::Type},
     yaml::Node,
 };
@@ -41,6 +41,15 @@ fn identity(value: &Value) -> Option<String> {
         }
         _ => None,
     }
+}
+
+fn reply(value: &Value) -> Option<usize> {
+    value.alternatives().iter().find_map(|value| match value {
+        Value::Tree(Shape::Unknown(Source::Reply(id) | Source::Replacement(id), ..), _) => {
+            Some(*id)
+        }
+        _ => None,
+    })
 }
 
 impl Evaluator {
@@ -77,16 +86,13 @@ impl Evaluator {
         let Some(name) = name.filter(|_| value.exists() != Some(false)) else { return };
         let text =
             paths::expression(node).map_or_else(|| canonical(node), |it| paths::bare(&it).into());
-        // The whole input has every id.
-        if ["$", "$states.input"].contains(&&*text) && !is_place_name(name) {
-            return;
-        }
 
         let argument = Argument {
             path: path.to_vec(),
             name: name.clone(),
             text,
             identity: identity(value),
+            reply: reply(value),
             line: node.line,
         };
         self.record("", None, Need::Guarded, Outcome::Passed(argument));

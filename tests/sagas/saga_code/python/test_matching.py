@@ -111,6 +111,25 @@ class Matching(unittest.TestCase):
             rollbacks = {f"send('free', key, {it})": expected for it, expected in cases.items()}
             self.expect(f"send('hold', key, {given})", options, rollbacks)
 
+    def test_a_place_or_an_item_that_only_one_call_gets_is_a_caution(self):
+        options = "steps={send: (undo := where(send, lambda action, *_, **__: action == 'free', name='free'))}"
+        for given, cases in {
+            "warehouse='east'": {"": "other-value", "'east'": "pass", "url='/east/7'": "pass"},
+            "": {"warehouse='east'": "other-value", "warehouse=None": "pass"},
+            "warehouse={'id': 'east'}": {"warehouse='west'": "other-value", "warehouse='east'": "pass"},
+            "sku='a'": {"": "pass"},
+            "seats=['a', 'b']": {
+                "seats=['a']": "other-value", "seats=[]": "other-value", "seat='b'": "other-value",
+                "seats=['b', 'a']": "pass", "": "pass",
+            },
+            "lines=[{'sku': 'a', 'kind': 'box'}, {'sku': 'b', 'kind': 'box'}]": {
+                "skus=['a']": "other-value", "skus=['a', 'b']": "pass", "kind='box'": "pass",
+            },
+            "order, 'a'": {"'a'": "pass"},
+        }.items():
+            rollbacks = {f"send('free', key, {it})": expected for it, expected in cases.items()}
+            self.expect(f"send('hold', key, {given})", options + ", errors={undo: []}", rollbacks)
+
     def test_the_key_of_another_attempt_is_a_gap(self):
         self.expect("reserve(key, 'try-1')", ITEMS, {
             "release(key, 'try-2')": "gets another id", "release(key, 'undo-2')": ONLY_OTHER_VALUE,
