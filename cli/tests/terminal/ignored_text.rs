@@ -28,6 +28,7 @@ fn a_setting_or_a_fault_after_the_divider_is_refused() {
     let run = |rest: &str| say_with(&["run", "-"], &format!("protocol: 2pc\n----\n\n{rest}\n"));
     for line in [
         "mistake: m4",
+        "mistak: m4",
         "  Seed: x",
         "protocol: 3pc",
         "at tick 25: crash C",

@@ -173,7 +173,7 @@ impl Scenario {
             draft.interventions.push(intervention);
         }
 
-        divider::check_rest(&text, names)?;
+        divider::check_rest(&text, &choices, names)?;
         Ok(draft.build()?)
     }
 
