@@ -219,6 +219,10 @@ impl FullCheck {
 
         let PlannedSearch { row, ref query, is_required, .. } = search.planned;
         let is_random = search.planned.random_runs().is_some();
+        // A proof may count a handler that no run reaches.
+        if !row.is_proof() {
+            self.reached.extend(&search.reached);
+        }
         match search.result {
             QueryResult::Found(run) => {
                 // A search that tests a suggestion has its timing, but the run needs no assumption.
@@ -255,10 +259,6 @@ impl FullCheck {
                     self.waiting = self.waiting.drain(..).map(|it| it.shortened(BRIEF)).collect();
                 }
                 self.blind_spots.extend(search.blind_spots);
-                // A proof may count a handler that no run reaches.
-                if !row.is_proof() {
-                    self.reached.extend(&search.reached);
-                }
                 self.finished.push(search);
             }
         }
@@ -379,8 +379,10 @@ impl FullCheck {
             rows.extend(plan::ON_RELIABLE_NETWORK);
         }
         let probes = plan::probes(scenario, self.has_larger_cases);
-        let samples = plan::samples(scenario, cases::largest_size(scenario));
-        rows.extend(probes.into_iter().chain(samples).filter_map(assuming));
+        let largest = cases::largest_size(scenario);
+        let (samples, crashes) =
+            (plan::samples(scenario, largest), plan::crashes(scenario, largest));
+        rows.extend([probes, samples, crashes].into_iter().flatten().filter_map(assuming));
         self.with_trials(rows)
     }
 
@@ -414,7 +416,7 @@ impl FullCheck {
                 let search = self.search(row, case);
                 // Without a small case, two rows can be the same search.
                 let is_same = |known: &PlannedSearch| {
-                    known.random_runs().is_some() == search.random_runs().is_some()
+                    known.walks() == search.walks()
                         && known.query.clone().with_limits(search.query.limits()) == search.query
                 };
                 if !searches.iter().any(is_same) {
@@ -430,7 +432,7 @@ impl FullCheck {
         let is_large = row.size == Size::Small && case.votes.len() > FEWEST;
         let best_effort = match row.effort {
             Effort::Best(states) | Effort::Probe(states) => Some(states),
-            Effort::Random(_) => Some(u32::MAX),
+            Effort::Random(_) | Effort::EachCrash => Some(u32::MAX),
             Effort::RequiredIfSmall if is_large => Some(plan::WITHOUT_SMALL_CASE),
             Effort::Required | Effort::RequiredIfSmall => None,
         };

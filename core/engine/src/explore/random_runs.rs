@@ -6,6 +6,7 @@
 //! shortened, and reported only if the simulator reproduces it.
 
 mod archive;
+mod crashes;
 mod strikes;
 mod walker;
 
@@ -19,7 +20,7 @@ use super::{
     schedules::{MAX_COPIES, Packed, Recipe, Schedules},
     votes::{EveryVote, sampled_votes, voted_queries},
 };
-use crate::simulate::Random;
+use crate::{program::Reached, simulate::Random};
 use archive::Archive;
 use strikes::{Choice, Strikes};
 use walker::{Ending, Walk, Walker};
@@ -31,6 +32,20 @@ const MAX_BYTES: u64 = 96 << 20;
 /// The number of walks of a sample that share their run without faults.
 const WALKS_PER_HEALTHY_RUN: u32 = 8;
 
+/// The most walks that interrupt the actions of one run.
+const MAX_CRASH_WALKS: u32 = 1_000;
+
+/// The way in which walks choose their faults.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Style {
+    /// They continue earlier walks.
+    Guided,
+    /// See [`RandomRuns::sample`].
+    Sample,
+    /// See [`RandomRuns::each_crash`].
+    EachCrash,
+}
+
 /// A fixed number of random runs. A result of [`QueryResult::None`] is not a proof.
 pub struct RandomRuns {
     target: Target,
@@ -39,10 +54,11 @@ pub struct RandomRuns {
     waiting: Vec<(Query, u32)>,
     model: Option<(Packed<32>, Archive)>,
     seed: u32,
-    /// Whether the runs are a [sample](Self::sample).
-    is_sample: bool,
+    style: Style,
     /// The run without faults from which a sample's walks begin. Only the current model knows it.
     healthy: Vec<Choice>,
+    /// The code of a Lab program that the walks have run.
+    pub(super) reached: Reached,
     /// The number of steps taken so far.
     pub steps: u64,
 }
@@ -53,7 +69,7 @@ impl RandomRuns {
     pub fn new(query: &Query, runs: u32) -> Result<Self, QueryError> {
         let target = validated(query)?;
         let queries = voted_queries(query, &target, false)?;
-        Self::prepare(target, queries, runs, false)
+        Self::prepare(target, queries, runs, Style::Guided)
     }
 
     /// Prepares runs that stay cheap with many participants. They add their faults [one at a
@@ -63,25 +79,33 @@ impl RandomRuns {
         let target = validated(&given)?;
         let mut queries = if query.budget.all_votes { sampled_votes(&given) } else { vec![given] };
         queries.truncate(runs as usize / 2 + 1);
-        Self::prepare(target, queries, runs, true)
+        Self::prepare(target, queries, runs, Style::Sample)
+    }
+
+    /// Prepares [a crash at each action](crashes) of one run with the scenario's own votes.
+    pub(super) fn each_crash(query: &Query) -> Result<Self, QueryError> {
+        let given = query.clone().with_budget(Budget { all_votes: false, ..query.budget });
+        Self::prepare(validated(&given)?, vec![given], MAX_CRASH_WALKS, Style::EachCrash)
     }
 
     fn prepare(
         target: Target,
         queries: Vec<Query>,
         runs: u32,
-        is_sample: bool,
+        style: Style,
     ) -> Result<Self, QueryError> {
         let others = bounded::<u32>(queries.len()) - 1;
         if runs <= others {
             return Err(QueryError::TooFewRuns(others + 1));
         }
 
-        let share = (runs / if is_sample { 3 } else { 2 }).checked_div(others).unwrap_or(0).max(1);
+        let divisor = if style == Style::Sample { 3 } else { 2 };
+        let share = (runs / divisor).checked_div(others).unwrap_or(0).max(1);
         let counts = [runs - share * others].into_iter().chain(core::iter::repeat(share));
         let mut waiting: Vec<_> = queries.into_iter().zip(counts).collect();
         waiting.reverse();
-        Ok(Self { target, waiting, model: None, seed: 0, is_sample, healthy: Vec::new(), steps: 0 })
+        let (healthy, reached) = (Vec::new(), Reached::new());
+        Ok(Self { target, waiting, model: None, seed: 0, style, healthy, reached, steps: 0 })
     }
 
     /// Returns the memory in use, in bytes.
@@ -100,12 +124,15 @@ impl RandomRuns {
             let (mut model, mut archive) =
                 self.model.take().unwrap_or_else(|| (self.new_model(&query), Archive::new()));
             let result = self.play(&query, &mut model, &mut archive);
+            self.reached.extend(model.0.reached());
 
             if query.has_missing_reply() {
                 return QueryResult::Limit(QueryLimit::NoReply);
             }
-            if result != QueryResult::None {
-                return result;
+            match result {
+                Some(QueryResult::None) => {}
+                Some(result) => return result,
+                None => continue,
             }
 
             if runs > 1 {
@@ -125,43 +152,54 @@ impl RandomRuns {
         Packed(model)
     }
 
-    /// Plays the run with the next seed.
+    /// Plays the run with the next seed, unless the query has no more runs.
     fn play(
         &mut self,
         query: &Query,
         model: &mut Packed<32>,
         archive: &mut Archive,
-    ) -> QueryResult {
+    ) -> Option<QueryResult> {
         self.seed += 1;
         let (mut walker, mut random) = (Walker::new(model), Random::new(self.seed));
-        let (ending, steps) = if self.is_sample {
-            let played = Strikes::draw(&mut walker, query, random).play(&mut self.healthy);
-            self.steps += walker.taken + 1;
-            played
-        } else {
-            let start = archive.pick(&mut random);
-            walker.walk.steps = archive.steps_to(start);
-            let known = walker.walk.steps.len();
-            walker.wander(&mut random);
-            archive.add(walker.model, start, &walker.walk.steps[known..]);
+        let (ending, steps) = match self.style {
+            Style::Guided => {
+                let start = archive.pick(&mut random);
+                walker.walk.steps = archive.steps_to(start);
+                let known = walker.walk.steps.len();
+                walker.wander(&mut random);
+                archive.add(walker.model, start, &walker.walk.steps[known..]);
 
-            let steps = walker.steps();
-            let ending = walker.finish();
-            self.steps += walker.walk.steps.len() as u64 + 1;
-            (ending, steps)
+                let steps = walker.steps();
+                (walker.finish(), steps)
+            }
+            Style::Sample => Strikes::draw(&mut walker, query, random).play(&mut self.healthy),
+            Style::EachCrash => crashes::play(&mut walker, self.seed as usize - 1)?,
         };
+        let is_guided = self.style == Style::Guided;
+        self.steps += 1 + if is_guided { walker.walk.steps.len() as u64 } else { walker.taken };
+        let whole = walker.walk;
+        Some(self.judge(model, &whole, ending, steps))
+    }
+
+    /// Returns the result of a walk, whose `steps` are those that it has chosen.
+    fn judge(
+        &self,
+        model: &mut Packed<32>,
+        whole: &Walk,
+        ending: Ending,
+        steps: Vec<ScheduleStep>,
+    ) -> QueryResult {
         if ending == Ending::Fine {
             return QueryResult::None;
         }
 
-        let whole = walker.walk;
         // Shortening is slow, so a livelock is confirmed first.
-        if ending == Ending::Stuck && self.witness(model, &whole).is_none() {
+        if ending == Ending::Stuck && self.witness(model, whole).is_none() {
             return QueryResult::None;
         }
 
         let short = shortened(model, steps, ending);
-        match self.witness(model, &short).or_else(|| self.witness(model, &whole)) {
+        match self.witness(model, &short).or_else(|| self.witness(model, whole)) {
             Some(witness) => QueryResult::Found(Box::new(witness)),
             None => QueryResult::Limit(QueryLimit::Replay),
         }

@@ -242,7 +242,7 @@ fn faults(query: &Query) -> String {
     let parts = [
         (budget.has_faults(), counts.as_str()),
         (RefusalsLeft::new(&scenario.setup()).get().is_some(), "a refusal that later succeeds"),
-        (budget.total_failure, "every process down"),
+        (budget.total_failure, "no process exempt"),
         (*timing == Timing::Asynchronous, "early timeouts"),
         (shift > 0, order.as_str()),
         (query.tries_every_order, "broadcasts in every order"),

@@ -50,8 +50,10 @@ fn a_search_loses_a_message_among_four_participants() {
 }
 
 #[test]
-fn probes_find_pairs_of_faults_long_series_and_a_lone_participant() {
+fn probes_find_pairs_of_faults_long_series_and_bugs_of_one_size() {
     for name in [
+        "duplicate-disarms",
+        "split-record",
         "second-recovery-locks",
         "alert-record",
         "refusal-limit",
@@ -148,6 +150,18 @@ fn random_runs_keep_to_the_assumptions() {
         assert!(query.follows_timer_lengths() && !query.budget.disturbs_network(), "{query}");
     }
     assert!(samples(Assumption::NoCrashes).all(|query| !query.budget.halts()));
+}
+
+#[test]
+fn a_branch_that_only_a_larger_size_takes_has_run() {
+    let source = include_str!("../../full_check/correct/queue.lab");
+    let never_ran = |size: u8| {
+        let old = "on start {";
+        let new = format!("{old} if count(services) == {size} {{ step = 0 }};");
+        let bounds = finish(&edited(source, old, &new)).1.check.bounds;
+        bounds.into_iter().find(|it| it.name == "Never ran").map(|it| it.value)
+    };
+    assert_ne!(never_ran(5), never_ran(200));
 }
 
 #[test]

@@ -14,7 +14,7 @@ use crate::{
     explore::{Budget, Goal, Timing},
     scenario::Scenario,
 };
-pub(super) use probes::{LONE_CASE, probes};
+pub(super) use probes::{LONE_CASE, crashes, probes};
 pub use stores::SHARD_SCRIPTS;
 
 /// One search of the plan.
@@ -62,6 +62,8 @@ pub(super) enum Effort {
     Probe(u32),
     /// The row is this many random runs, which can only find a violation.
     Random(u32),
+    /// The row is one run for each action that a crash can interrupt, and otherwise like a probe.
+    EachCrash,
 }
 
 /// The states that a required search may take by default. Every budget here counts all the work
@@ -301,7 +303,7 @@ impl Row {
 
     /// Returns whether the row takes a program where no required search does.
     pub(super) const fn is_speculative(&self) -> bool {
-        matches!(self.effort, Effort::Probe(_) | Effort::Random(_))
+        matches!(self.effort, Effort::Probe(_) | Effort::Random(_) | Effort::EachCrash)
             || matches!(self.size, Size::AtLeast(_))
     }
 

@@ -78,15 +78,21 @@ impl PlannedSearch {
 
     /// Returns whether this is a short search that can only find a violation.
     pub const fn is_probe(&self) -> bool {
-        matches!(self.row.effort, Effort::Probe(_))
+        matches!(self.row.effort, Effort::Probe(_) | Effort::EachCrash)
+    }
+
+    /// Returns whether the search follows single runs, rather than all schedules.
+    pub(super) const fn walks(&self) -> bool {
+        matches!(self.row.effort, Effort::Random(_) | Effort::EachCrash)
     }
 
     /// Returns `None` if the case has too many processes or votes for these faults.
     fn engine(&self) -> Option<Engine> {
         let query = &self.query;
-        Some(match self.random_runs() {
-            Some(runs) => Engine::Random(RandomRuns::sample(query, runs).ok()?.into()),
-            None => Engine::Exhaustive(Strategy::new(query, query.target().ok()?).ok()?.into()),
+        Some(match self.row.effort {
+            Effort::Random(runs) => Engine::Random(RandomRuns::sample(query, runs).ok()?.into()),
+            Effort::EachCrash => Engine::Random(RandomRuns::each_crash(query).ok()?.into()),
+            _ => Engine::Exhaustive(Strategy::new(query, query.target().ok()?).ok()?.into()),
         })
     }
 
@@ -111,7 +117,7 @@ impl RunningSearch {
         for _ in 0..states.div_ceil(TURN) {
             // The last searches must not make the check inconclusive by using up a program's replies.
             let result = match row.effort {
-                Effort::Random(_) => sample(&query, || self.turn()),
+                Effort::Random(_) | Effort::EachCrash => sample(&query, || self.turn()),
                 _ if row.is_speculative() => speculate(&query, || self.turn()),
                 _ => Some(self.turn()),
             };
@@ -149,16 +155,17 @@ impl RunningSearch {
     }
 
     fn finished(&self, result: QueryResult) -> FinishedSearch {
-        let strategy = match &self.engine {
-            Some(Engine::Exhaustive(strategy)) => Some(strategy),
-            Some(Engine::Random(_)) | None => None,
+        let (blind_spots, reached) = match &self.engine {
+            Some(Engine::Exhaustive(it)) => (it.blind_spots, it.reached().clone()),
+            Some(Engine::Random(it)) => (BlindSpots::default(), it.reached.clone()),
+            None => Default::default(),
         };
         FinishedSearch {
             planned: self.planned.clone(),
             result,
             progress: self.progress,
-            blind_spots: strategy.map_or_default(|it| it.blind_spots),
-            reached: strategy.map_or_default(|it| it.reached().clone()),
+            blind_spots,
+            reached,
         }
     }
 }

@@ -70,7 +70,8 @@ pub(super) fn claims(check: &FullCheck) -> Vec<String> {
     let largest_case = |query: &&Query| extent(&query.scenario);
     if let Some(proof) = proofs.into_iter().max_by_key(largest_case) {
         let size = described(&proof.scenario, given);
-        claims.push(format!("Proved with {size}: safety, for any number of faults."));
+        claims
+            .push(format!("Proved with {size}: safety without rivals, for any number of faults."));
     } else if let Some(search) = safety.max_by_key(largest_case) {
         let size = described(&search.scenario, given);
         claims.push(format!("Checked for safety only with {size}: {}.", kinds(&[search])));
