@@ -17,7 +17,7 @@ const LONGEST: f64 = 16_384.0;
 const GREATEST: f64 = 16_777_216.0;
 
 /// The selector for temporary overlays and controls, which exports omit.
-const NOT_DRAWN: &str = ":is(.notice,.problem,.power)";
+const NOT_DRAWN: &str = ":is(.notice,.problem,.power,.invitation)";
 
 /// Returns the network view as a standalone SVG with a title, or `None` if it is hidden.
 pub(crate) fn of_stage(title: &str) -> Option<String> {

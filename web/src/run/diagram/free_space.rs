@@ -53,7 +53,17 @@ impl FreeSpace {
 
         let along =
             route.legs().flat_map(|leg| (0..=20).map(move |nth| leg.from.towards(leg.to, nth * 5)));
-        let at = along
+        self.reserve_among(size, wanted, along)
+    }
+
+    /// Reserves a box around the free one of `spots` that is nearest to `wanted`, and returns its centre.
+    pub(crate) fn reserve_among(
+        &mut self,
+        size: Size,
+        wanted: Point,
+        spots: impl Iterator<Item = Point>,
+    ) -> Option<Point> {
+        let at = spots
             .filter(|at| self.is_free(Rect::around(*at, size)))
             .min_by_key(|at| (at.x - wanted.x).abs() + (at.y - wanted.y).abs())?;
         self.take(Rect::around(at, size));

@@ -25,12 +25,16 @@ use crate::{
     },
 };
 
+const WALL: &str = "Partition";
+const INVITATION: &str = ": tap to heal";
+
 /// Everything behind the cards.
 #[derive(Debug, PartialEq)]
 pub(super) struct BackdropModel {
     links: Vec<LinkModel>,
     wall: Vec<Way>,
-    wall_label: Option<(String, Rect)>,
+    /// The box of the wall's label, and whether that has room for the invitation.
+    wall_label: Option<(Rect, bool)>,
     /// Whether the wall is a button that heals the network.
     may_heal: bool,
     /// The labels of cut links, with their boxes.
@@ -65,10 +69,10 @@ impl BackdropModel {
             labels.space.take(stroke(way));
         }
 
-        let invitation =
-            if may_heal { labels.place_on_wall(&wall, "Partition: tap to heal") } else { None };
+        let inviting = may_heal.then(|| labels.place_on_wall(&wall, &[WALL, INVITATION].concat()));
         // The shorter text may fit where the invitation does not.
-        let wall_label = invitation.or_else(|| labels.place_on_wall(&wall, "Partition"));
+        let wall_label = (inviting.flatten().map(|spot| (spot, true)))
+            .or_else(|| Some((labels.place_on_wall(&wall, WALL)?, false)));
 
         let links =
             pairs.iter().map(|pair| LinkModel::new(input, *pair, sides, &mut labels)).collect();
@@ -141,8 +145,9 @@ struct Labels<'a> {
 
 impl Labels<'_> {
     /// Labels the wall near the outer end of its longest horizontal part, away from the messages. A
-    /// vertical wall is labelled at its foot.
-    fn place_on_wall(&mut self, wall: &[Way], text: &str) -> Option<(String, Rect)> {
+    /// vertical wall is labelled at its foot. The label stays beside the wall, because it would
+    /// otherwise seem to belong to a wire.
+    fn place_on_wall(&mut self, wall: &[Way], text: &str) -> Option<Rect> {
         let middle = self.layout.size.width / 2;
         let horizontal = wall.iter().filter(|way| way.from.y == way.to.y);
         let ends = horizontal.flat_map(|way| [way.from, way.to]);
@@ -153,7 +158,19 @@ impl Labels<'_> {
         } else {
             wall.iter().map(|way| way.to).max_by_key(|end| end.y)?
         };
-        self.place(text, Point { y: wanted.y - 13, ..wanted })
+
+        let size = label_size(text);
+        let (aside, above) = (size.width / 2 + 6, 13);
+        let beside = wall.iter().flat_map(|way| {
+            let (x, y) = if way.from.y == way.to.y { (0, above) } else { (aside, 0) };
+            let along = (0..=20).map(|nth| way.from.towards(way.to, nth * 5));
+            along.flat_map(move |at| {
+                [-1, 1].map(|side| Point { x: at.x + side * x, y: at.y + side * y })
+            })
+        });
+        let wanted = Point { y: wanted.y - above, ..wanted };
+        let spot = self.space.reserve_among(size, wanted, beside.chain([wanted]))?;
+        Some(Rect::around(spot, size))
     }
 
     /// Labels a cut link. A wire that carries several links has one label, which says whether some
@@ -177,10 +194,14 @@ impl Labels<'_> {
     }
 
     fn place(&mut self, text: &str, wanted: Point) -> Option<(String, Rect)> {
-        let size = Size { width: text_width(text, 14), height: 16 };
+        let size = label_size(text);
         let spot = self.space.reserve(size, wanted, Way { from: wanted, to: wanted })?;
         Some((text.into(), Rect::around(spot, size)))
     }
+}
+
+fn label_size(text: &str) -> Size {
+    Size { width: text_width(text, 14), height: 16 }
 }
 
 /// Returns the link that a target is, if it is one.
@@ -233,7 +254,13 @@ pub(super) fn Backdrop(
 /// Renders the wall of a partition, as a button if the user may heal it.
 fn wall(model: &BackdropModel, dispatch: &Dispatch) -> Html {
     let d: String = model.wall.iter().map(segment).collect();
-    let drawing = html! { <><path class="wall" d={d.clone()} />{ for model.wall_label.iter().map(label) }</> };
+    let words = model.wall_label.map(|(spot, invites)| {
+        label_of(
+            spot,
+            html! { <>{ WALL }if invites { <tspan class="invitation">{ INVITATION }</tspan> }</> },
+        )
+    });
+    let drawing = html! { <><path class="wall" d={d.clone()} />{ words }</> };
     if !model.may_heal {
         return drawing;
     }
@@ -266,6 +293,10 @@ fn first_card(event: &Event) -> Option<Element> {
 }
 
 fn label((text, spot): &(String, Rect)) -> Html {
+    label_of(*spot, text.as_str().into())
+}
+
+fn label_of(spot: Rect, text: Html) -> Html {
     html! { <text class="link-word" x={spot.center().x.to_string()} y={(spot.y + 13).to_string()}>{ text }</text> }
 }
 
@@ -278,27 +309,38 @@ pub(super) fn segment(Way { from, to }: &Way) -> String {
 mod tests {
     use coordinator_engine::scenario::Scenario;
 
-    use super::*;
+    use super::{super::Arrangement, *};
     use crate::run::{
         model::{at_cursor::AtCursor, run::Run},
         picture::Room,
     };
 
-    fn labels_after(cut: &str) -> Vec<String> {
-        let text = format!("protocol: paxos-commit\nafter step 1: cut the network between {cut}");
+    fn backdrop(protocol: &str, sides: &str, (width, height): (i32, i32)) -> BackdropModel {
+        let text = format!("protocol: {protocol}\nafter step 1: cut the network between {sides}");
         let run = Rc::new(Run::of(&Scenario::from_text(&text).unwrap()));
-        let room = Room { size: Size { width: 1_000, height: 500 }, whole: true };
-        let picture = run.picture.unwrap()(&run, room).unwrap();
-
+        let arrangement =
+            Arrangement::new(&run, Room { size: Size { width, height }, whole: true });
         let at = AtCursor::new(&run, run.end());
-        let input = Input {
-            at: &at,
-            layout: picture.layout(),
-            picture: Some(&*picture),
-            is_expiring: false,
-        };
-        let backdrop = BackdropModel::new(&input, &picture.links(&run.trace), &[], true);
-        backdrop.labels.into_iter().map(|(text, _)| text).collect()
+        BackdropModel::new(&arrangement.input(&at), &arrangement.pairs, &[], true)
+    }
+
+    fn labels_after(cut: &str) -> Vec<String> {
+        let labels = backdrop("paxos-commit", cut, (1_000, 500)).labels;
+        labels.into_iter().map(|(text, _)| text).collect()
+    }
+
+    #[test]
+    fn the_label_of_a_wall_touches_it() {
+        for sides in
+            ["p1 and C, p2, p3", "p2 and C, p1, p3", "C and p1, p2, p3", "C, p1 and p2, p3"]
+        {
+            for room in [(372, 300), (372, 420), (1_000, 500)] {
+                let BackdropModel { wall, wall_label, .. } = backdrop("3pc", sides, room);
+                let (spot, _) = wall_label.expect("the wall has a label");
+                let is_near = wall.iter().any(|way| spot.closer_than(stroke(way), 12));
+                assert!(is_near, "{sides} in {room:?}");
+            }
+        }
     }
 
     #[test]

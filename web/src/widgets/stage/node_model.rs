@@ -206,7 +206,9 @@ impl NodeModel {
     pub(super) fn label(&self) -> String {
         let mut words = vec![format!("Process {}", self.name)];
         words.extend(self.title.clone());
-        words.push(self.state.clone());
+        // The smallest card shows its state only as an icon, so the words come last.
+        let is_micro = self.density == Density::Micro;
+        words.extend((!is_micro).then(|| self.state.clone()));
         if let Some(Stake { label, value, .. }) = &self.stake {
             words.push(format!("{label} {value}").trim_start().into());
         }
@@ -217,6 +219,7 @@ impl NodeModel {
         }
         words.extend(self.log.iter().flat_map(Log::words));
         words.extend(self.note.clone());
+        words.extend(is_micro.then(|| self.state.clone()));
         words.extend(self.tally.as_ref().and_then(|tally| tally.hint.clone()));
         words.extend(self.ring.as_ref().map(|ring| ring.words.clone()));
         if self.locks {

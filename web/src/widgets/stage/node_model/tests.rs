@@ -88,6 +88,13 @@ fn a_card_has_the_word_of_the_rule_sheet_for_a_bare_state() {
 }
 
 #[test]
+fn the_name_of_the_smallest_card_has_its_state_after_its_visible_text() {
+    let cards = content(&run("paxos-commit-replicated"), u32::MAX, (300, 200)).cards;
+    let small = cards.iter().find(|it| it.density == Density::Micro && it.own.is_some()).unwrap();
+    assert!(small.label().ends_with(&format!("YES, {}", small.state)), "{}", small.label());
+}
+
+#[test]
 fn a_database_has_the_same_card_in_every_commit_protocol() {
     for id in ["2pc-commit", "3pc-commit", "paxos-commit-happy"] {
         for room in [DESKTOP, (372, 420)] {
