@@ -4,6 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe } from 'node:test';
 import { ENGINES, OLDEST_FIREFOX, SIZE, stop } from './drivers.mjs';
+import { chromiumExport } from './export.mjs';
 import { LANDSCAPE, PHONE, outOfView } from '../harness/layout.mjs';
 import { eventually } from '../harness/patience.mjs';
 import { serve } from '../harness/server.mjs';
@@ -135,6 +136,25 @@ for (const { name, isOldest, start } of ENGINES) {
     });
     screen('the protocols are compared', 'compare.html', () => visit.sees('Blocks at 24 of 39 moments'));
     screen('a saga gets a fix', 'lab.html#/saga/step-functions', () => visit.sees('Apply fix'));
+    screen('an export from Chromium is imported whole', 'learn/index.html', async () => {
+      const { text, documents } = await chromiumExport(server.url);
+      await visit.click('summary', 'Export, import or reset your progress');
+      await eventually(() => visit.run((text) => {
+        const files = new DataTransfer();
+        files.items.add(new File([text], 'work.json'));
+        const input = Object.assign(document.querySelector('input[type=file]'), { files: files.files });
+        return input.dispatchEvent(new Event('change', { bubbles: true }));
+      }, text));
+      await visit.sees(`Imported ${documents.length} documents.`);
+
+      for (const { address, source } of documents) {
+        await visit.open(server.url + address);
+        await visit.sees(source);
+      }
+      // The next screen expects the Lab's template.
+      await visit.open(`${server.url}learn/index.html`);
+      await visit.run(() => localStorage.clear() ?? true);
+    });
     screen('the Lab checks a program', 'lab.html#/lab/', async () => {
       await visit.sees('protocol "Two-phase commit"');
       await visit.click('button', 'Check');
