@@ -1,4 +1,4 @@
-//! Does the work of `wasm-bindgen --target=web --no-typescript` for the quick build.
+//! Does the work of `wasm-bindgen --target=web --no-typescript --remove-name-section` for the quick build.
 //!
 //! `wasm-bindgen-cli` also contains a test runner with an HTTP server and a TLS client, which take most of its compile
 //! time.
@@ -16,6 +16,7 @@ fn main() -> Result<()> {
         .input_path(module)
         .out_name(&name.to_string_lossy())
         .typescript(false)
+        .remove_name_section(true)
         .omit_default_module_path(false)
         .generate(folder)
 }
