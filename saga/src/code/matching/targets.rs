@@ -126,10 +126,8 @@ impl Comparison<'_, '_> {
                 .map(Set::from_iter)
                 .filter(|ids| !ids.is_empty())
                 .partition(|ids| values.mentions(&self.given.ids, ids));
-            let is_emptied = |part: &Part<'_>| {
-                part.name == list.name && values.items(part.value).is_some_and(<[usize]>::is_empty)
-            };
-            !lost.is_empty() && (!kept.is_empty() || self.given.parts.iter().any(is_emptied))
+            let is_emptied = self.given.missing.iter().any(|part| part.name == list.name);
+            !lost.is_empty() && (!kept.is_empty() || is_emptied)
         };
         sent.parts.iter().filter(is_shortened).map(|list| list.name.into()).collect()
     }
