@@ -58,7 +58,10 @@ const SAMPLES: &[(&str, Expected)] = &[
     ("event-detail", Expected::Caveat(CaveatKind::RollbackInput, "`$.charge.Payload.id`")),
     ("fix-hides-it", Expected::Defect(FindingKind::SkippedCompensation, "")),
     ("fix-needs-result", Expected::Defect(FindingKind::UncaughtError, "")),
-    ("function-replaces-input", Expected::Pass("`$.Payload.ticketId` in the reply of RefundCard")),
+    (
+        "function-replaces-input",
+        Expected::Caveat(CaveatKind::OtherValue, "from the reply of `RefundCard`"),
+    ),
     ("item-selector", lost("`$.second`")),
     ("jsonata-catcher", lost("`$states.errorOutput.cause`")),
     ("jsonata-equality", possibly_missing("`$states.input.paymentStatus`")),

@@ -57,7 +57,8 @@ fn only_the_ids_and_places_of_a_step_and_its_compensation_are_compared() {
         definition["States"]["ChargeCard"]["ResultPath"] = Value::Null;
         definition["States"]["RefundCard"]["ResultPath"] = Value::Null;
         definition["States"]["ReserveStock"]["Parameters"] = step;
-        definition["States"]["ChargeCard"]["Parameters"] = json!({ "b.$": "$.b", "c.$": "$.c" });
+        definition["States"]["ChargeCard"]["Parameters"] =
+            json!({ "b.$": "$.b", "c.$": "$.c", "d.$": "$.a[0]" });
         definition["States"]["ReleaseStock"]["Parameters"] = undo.clone();
         // With the same function and parameters, it would repeat the step.
         definition["States"]["ReleaseStock"]["Resource"] = json!("${Release}");
@@ -78,12 +79,9 @@ fn an_id_from_the_reply_of_a_later_task_is_doubtful() {
         states["ReserveStock"]["Parameters"] = json!({ "siteId.$": "$.site.id" });
         states["ReserveStock"]["ResultPath"] = json!("$.hold");
         states["ChargeCard"]["ResultPath"] = charged.clone();
-        states["ChargeCard"]["Next"] = json!("ShipOrder");
-        states["ChargeCard"].as_object_mut().unwrap().remove("End");
         states["ShipOrder"] = states["ChargeCard"].clone();
         states["ShipOrder"]["ResultPath"] = Value::Null;
-        states["ShipOrder"]["Next"] = json!("Shipped");
-        states["Shipped"] = json!({ "Type": "Succeed" });
+        states["ChargeCard"]["Next"] = json!("ShipOrder");
         states["RefundCard"]["ResultPath"] = Value::Null;
         let name = if read.contains("site") { "siteId.$" } else { "holdId.$" };
         states["ReleaseStock"]["Parameters"] = json!({ "siteId.$": "$.site.id", name: read });

@@ -299,8 +299,8 @@ fn after_refusal(second: &Value, has_failure: bool) -> Workflow {
 }
 
 #[test]
-fn a_recording_needs_the_failure_of_a_fallback_but_not_that_of_a_retry() {
-    let (fallback, retry) = (json!({ "name": "b" }), json!({ "name": "a", "instance": 2 }));
+fn a_recording_needs_the_failure_of_a_fallback_and_of_a_further_request() {
+    let (fallback, further) = (json!({ "name": "b" }), json!({ "name": "a", "instance": 2 }));
     let is_complete = |second, has_failure| {
         let workflow = after_refusal(second, has_failure);
         // The model of an old recording is partial in any case.
@@ -309,5 +309,5 @@ fn a_recording_needs_the_failure_of_a_fallback_but_not_that_of_a_retry() {
         Search::new(workflow, Bounds::default()).finish().is_complete
     };
     assert!(is_complete(&fallback, true) && !is_complete(&fallback, false));
-    assert!(is_complete(&retry, false));
+    assert!(is_complete(&further, true) && !is_complete(&further, false));
 }

@@ -95,7 +95,11 @@ ATTEMPTS: dict[str, list[Attempt]] = {
             ("const expiresAt = Date.now() + 600_000;", ""),
         ]),
         (INCONCLUSIVE, "reads the clock", [(".format()", ".formatToParts()[0].value")]),
-        (PASS, "", [("formatToParts()", "formatToParts(0)")]),
+        (INCONCLUSIVE, "reads a random number", [
+            ("import { Saga }", "import crypto from 'node:crypto';\nimport { Saga }"),
+            ("formatToParts()", "formatToParts(crypto.getRandomValues(new Uint8Array(1))[0])"),
+        ]),
+        (PASS, "", [("Uint8Array(1)", "Uint8Array(16)")]),
     ],
     "clock.py": [
         (INCONCLUSIVE, "reads the clock", []),

@@ -174,13 +174,13 @@ test('equal handovers may overlap, but equal requests of a step may not', () => 
   assert.deepEqual([started.map(({ instance }) => instance), end.kind, end.line], [[1, 2, 1], 'unsupported', 3]);
 });
 
-test('a fallback may fail after the failure that reaches it, but no other call may', () => {
+test('a fallback or a further request may fail after the failure that reaches it, but no other call may', () => {
   const namesOf = (body, options = '') => {
     const recording = record(program(`try { await reserve(1); } catch {\n${body}\n}`, { options }));
     return follow(recording, 'reserve', body.includes('charge') ? 'charge' : 'reserve').names;
   };
   assert.equal(namesOf('await charge(1).catch(() => alert());'), 'reserve charge alert');
-  assert.equal(namesOf('await reserve(2).catch(() => alert());'), 'reserve reserve');
+  assert.equal(namesOf('await reserve(2).catch(() => alert());'), 'reserve reserve alert');
 
   // The run without faults that calls `charge` comes after the first failure in a depth-first search.
   const body = 'if (await alert()) return charge(1);\nawait reserve(1).catch(() => charge(1)).catch(() => refund(1));';

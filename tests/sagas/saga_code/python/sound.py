@@ -181,7 +181,7 @@ def pay(key):
         except TimeoutError:
             refund(key, token)
         except Exception:
-            if status(key):
+            if status(key, token):
                 return
     raise RuntimeError("not paid")
 """

@@ -92,7 +92,9 @@ class ReusedSteps(unittest.TestCase):
     HANDLER = "try: note(order, 'paid')\nexcept Exception: return\ntry: confirm(order)\nexcept Exception: %s"
 
     def test_a_step_may_be_reused_after_another_call_fails(self):
-        self.assertEqual(outcome(self.HANDLER % "note(order, 'no receipt')", REUSE), "caution line 7")
+        handler = "\n    try: note(order, 'no receipt')\n    except Exception: pass"
+        self.assertEqual(outcome(self.HANDLER % handler, REUSE), "caution line 8")
+        self.assertEqual(outcome(self.HANDLER % "note(order, 'no receipt')", REUSE), "['no-compensation']")
 
     def test_a_reuse_that_is_undone_needs_no_caution(self):
         handler = "note(order, 'no receipt'); refund(order, 'paid'); refund(order, 'no receipt'); raise"

@@ -18,6 +18,9 @@ def checkout(key):
                 break
             except Exception:
                 %s
+        else:
+            ticket(key)
+            raise RuntimeError("no attempt is left")
 """
 WHOLE_RETRY = """
 def checkout(key):
@@ -91,6 +94,10 @@ class Keys(unittest.TestCase):
     def test_a_new_key_after_an_undo_is_sound(self):
         self.assertEqual(kinds(NEW_KEY % "refund(item + attempt)"), set())
         self.assertEqual(kinds(WHOLE_RETRY % "refund(attempt)", "no_effect=[status]", "charge: []"), set())
+
+    def test_the_last_new_key_can_fail_too(self):
+        body = (NEW_KEY % "refund(item + attempt)").partition("        else:")[0]
+        self.assertEqual(kinds(body), {"ignored-failure"})
 
     def test_the_next_item_does_not_replace_one_that_failed(self):
         self.assertEqual(kinds(NEW_KEY % "refund(item + attempt); break"), {"ignored-failure"})

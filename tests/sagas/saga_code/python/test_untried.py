@@ -116,14 +116,15 @@ class Fallbacks(unittest.TestCase):
         self.assertEqual(names(recording, node), [handler.partition("(")[0]])
         return any(it["on"] == "failure" for it in node["edges"])
 
-    def test_only_a_step_that_needs_a_failure_fails_too(self):
+    def test_only_a_request_that_needs_a_failure_fails_too(self):
         self.assertTrue(self.fails_again("reserve(key)"))
-        self.assertFalse(self.fails_again("charge(key, 'again')"))
+        self.assertTrue(self.fails_again("charge(key, 'again')"))
         self.assertFalse(self.fails_again("reserve(key)", "if status(key): return reserve(key)"))
 
-    def test_the_retry_of_a_fallback_does_not_fail(self):
-        recording = record(self.BODY % ("pass", "\n  try: reserve(key)\n  except Exception: reserve(key, 'again')"))
-        self.assertEqual([it["on"] for it in follow(recording, "charge!", "reserve!")["edges"]], ["result"])
+    def test_the_further_requests_of_only_one_step_fail(self):
+        calls = "".join(f" try: {it}(key)\n except Exception: {it}(key, 'again')\n" for it in ("charge", "reserve"))
+        node = follow(record(f"def checkout(key):\n{calls}"), "charge!", "charge", "reserve!")
+        self.assertEqual([it["on"] for it in node["edges"]], ["result"])
 
 
 class Failures(Case):

@@ -89,9 +89,10 @@ fn a_card_has_the_word_of_the_rule_sheet_for_a_bare_state() {
 
 #[test]
 fn the_name_of_the_smallest_card_has_its_state_after_its_visible_text() {
-    let cards = content(&run("paxos-commit-replicated"), u32::MAX, (300, 200)).cards;
-    let small = cards.iter().find(|it| it.density == Density::Micro && it.own.is_some()).unwrap();
-    assert!(small.label().ends_with(&format!("YES, {}", small.state)), "{}", small.label());
+    let mut cards = content(&run("paxos-commit-happy"), u32::MAX, DESKTOP).cards.into_iter();
+    let acceptor = cards.find(|it| it.name == "a2").unwrap();
+    let small = NodeModel { density: Density::Micro, ..acceptor };
+    assert!(small.label().ends_with(&format!(", {}", small.state)), "{}", small.label());
 }
 
 #[test]
