@@ -4,7 +4,7 @@ mod bench;
 
 use coordinator_engine::scenario::{Fault, Intervention, Label, MessageRef, Trigger};
 use coordinator_protocols::protocol::{ProcessId, ProcessSet, WorkOutcome};
-use coordinator_web::run::store::{Action, Selection};
+use coordinator_web::run::store::{Action, Move, Selection, ViewChange};
 use gloo_timers::future::TimeoutFuture;
 use wasm_bindgen::{JsCast as _, closure::Closure};
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -223,7 +223,7 @@ async fn the_focus_moves_to_the_receiver_when_the_focused_message_disappears() {
     yew::scheduler::flush().await;
     assert_eq!(active().get_attribute("data-target").as_deref(), Some("m1"), "it stays as lost");
     // The message leaves the picture when its receiver has stopped waiting for it.
-    bench.store().dispatch(Action::End);
+    bench.store().dispatch(Action::Move(Move::End));
     for _ in 0..1_200 {
         yew::scheduler::flush().await;
         if bench.root.query_selector(".stage-landing").expect("a query").is_none() {
@@ -245,10 +245,11 @@ async fn the_focus_moves_from_a_removed_message_to_its_receiver_despite_a_second
 
     // On a slow machine, a resize causes such a render.
     let store = bench.store();
-    let render_again =
-        Closure::once_into_js(move || store.dispatch(Action::Select(Selection::Process(P1))));
+    let render_again = Closure::once_into_js(move || {
+        store.dispatch(Action::View(ViewChange::Select(Selection::Process(P1))))
+    });
     message.unchecked_ref::<HtmlElement>().set_onblur(Some(render_again.unchecked_ref()));
-    bench.store().dispatch(Action::End);
+    bench.store().dispatch(Action::Move(Move::End));
     yew::scheduler::flush().await;
 
     assert_eq!(active().get_attribute("data-target").as_deref(), Some("p2"));

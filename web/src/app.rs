@@ -22,7 +22,7 @@ use crate::{
         present::PresentProps,
     },
     routes::Screen,
-    run::store::{Action, Dispatch, State},
+    run::store::{Dispatch, State, ViewChange},
     widgets::lazy::{LOADING, Renderer, placeholder},
 };
 #[cfg(feature = "course")]
@@ -65,7 +65,7 @@ pub fn App(props: &AppProps) -> Html {
         move |(arrival, _)| {
             if *arrival == Arrival::Missing {
                 let words = "Part of the page failed to load. Reload the page.";
-                dispatch.dispatch(Action::Complain(words.into()));
+                dispatch.dispatch(ViewChange::Complain(words.into()));
             }
         }
     });

@@ -19,7 +19,7 @@ use crate::{
         present::{Present, PresentProps},
     },
     platform::chunks::Loader,
-    run::store::{Action, Acts, Dispatch},
+    run::store::{Acts, Dispatch, ViewChange},
     widgets::{
         challenges::Challenges,
         conclusion::Conclusion,
@@ -151,7 +151,7 @@ pub(crate) fn use_later(source: Source, before: Arrival, dispatch: Dispatch) -> 
         if before == Arrival::Coming {
             spawn_local(async move {
                 let Some(acts) = (source.1)().await else { return setter.set(Arrival::Missing) };
-                dispatch.dispatch(Action::Enable(acts));
+                dispatch.dispatch(ViewChange::Enable(acts));
                 setter.set(source.arrival().await);
             });
         }

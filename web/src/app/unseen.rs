@@ -14,7 +14,7 @@ use crate::{
     routes::Screen,
     run::{
         model::search_state::Stage,
-        store::{Action, Acts, Dispatch},
+        store::{Acts, Dispatch, ViewChange},
     },
     widgets::controls::import::DropTarget,
 };
@@ -41,7 +41,7 @@ pub(crate) fn Unseen(props: &UnseenProps) -> Html {
         // This effect must run before `use_address` reads the URL, which may name another run by
         // now.
         let dispatch = dispatch.clone();
-        use_effect_with((), move |()| dispatch.dispatch(Action::Enable(Acts::ALL)));
+        use_effect_with((), move |()| dispatch.dispatch(ViewChange::Enable(Acts::ALL)));
     }
 
     use_address(state, &props.opened_by);

@@ -12,7 +12,7 @@ use crate::{
     routes::{Screen, entry_url, lab, run_url, theme::Theme},
     run::{
         model::run::Run,
-        store::{Action as RunAction, Dispatch},
+        store::{Action as RunAction, Dispatch, Transport, ViewChange},
     },
     widgets::controls::{
         export_formats::ExportFormats,
@@ -85,7 +85,7 @@ fn play_dialog(send: &Callback<Command>) -> Html {
     let send = send.clone();
     let stay = Callback::from(move |_: MouseEvent| {
         send.emit(Command::Show(Screen::Play));
-        send.emit(Command::Run(RunAction::Play));
+        send.emit(Command::Run(RunAction::Transport(Transport::Play)));
     });
 
     html! {
@@ -118,7 +118,7 @@ fn Share(ShareProps { run, link, worker, send }: &ShareProps) -> Html {
     let open = {
         let (shared, link, send) = (shared.setter(), link.clone(), send.clone());
         Callback::from(move |_: MouseEvent| {
-            send.emit(Command::Run(RunAction::Pause));
+            send.emit(Command::Run(RunAction::Transport(Transport::Pause)));
             shared.set(Some(link.emit(()).map(|(url, about)| SharedLink {
                 url: use_address::beside(&url),
                 short_url: None,
@@ -130,7 +130,9 @@ fn Share(ShareProps { run, link, worker, send }: &ShareProps) -> Html {
     let dialog = (*shared).clone().map(|link| {
         let (shared, send) = (shared.setter(), send.clone());
         let dispatch = Dispatch::Pane(Callback::from(move |action| {
-            if let RunAction::Say(message) | RunAction::Complain(message) = action {
+            if let RunAction::View(ViewChange::Say(message) | ViewChange::Complain(message)) =
+                action
+            {
                 send.emit(Command::Say(message));
             }
         }));

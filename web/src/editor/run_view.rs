@@ -7,7 +7,7 @@ use super::frame::{Player, tabs};
 use crate::{
     hooks::use_crash_map::MapSource,
     platform::{keys, storage},
-    run::store::{Action, Dispatch, State},
+    run::store::{Dispatch, State, ViewChange},
     widgets::{
         causal_past::{self, PastOf},
         conclusion::{Conclusion, Offer},
@@ -74,7 +74,7 @@ pub(crate) fn RunView(props: &RunViewProps) -> Html {
             setter.set(diagram);
             on_return.emit(());
             if !diagram {
-                dispatch.dispatch(Action::ShowPast(None));
+                dispatch.dispatch(ViewChange::ShowPast(None));
             }
         });
         (name, props.other.is_none() && is_diagram == diagram, onclick)

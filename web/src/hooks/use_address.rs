@@ -19,7 +19,7 @@ use crate::{
     run::{
         model::run::Run,
         opening::{self, Opening},
-        store::{Action, State},
+        store::{Action, Edit, State},
     },
 };
 
@@ -70,15 +70,15 @@ pub(crate) fn use_address(state: &UseReducerHandle<State>, opened: &str) {
             listener.wanted.take();
             // The URL of a twin names the user's run, which gets its undo history back.
             if listener.written.borrow().as_ref().is_some_and(|written| written.twin.is_some()) {
-                dispatcher.dispatch(Action::Return);
+                dispatcher.dispatch(Action::Edit(Edit::Return));
             }
             for mut action in opening::actions(&received) {
-                if let Action::Open { play, .. } = &mut action {
+                if let Action::Edit(Edit::Open { play, .. }) = &mut action {
                     *play = routes::is_autoplay(&received) && !reduced_motion();
                 }
                 dispatcher.dispatch(action);
             }
-            dispatcher.dispatch(Action::Retrace);
+            dispatcher.dispatch(Action::Edit(Edit::Retrace));
         }
     });
 

@@ -3,7 +3,7 @@
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
-use crate::run::store::{Action, Dispatch, Notice};
+use crate::run::store::{Dispatch, Notice, ViewChange};
 
 /// Long enough to read a sentence twice.
 const READ_MS: u32 = 8_000;
@@ -14,9 +14,9 @@ pub(crate) fn use_auto_dismiss(notice: Option<&Notice>, dispatch: &Dispatch) {
     let temporary = notice.filter(|notice| !notice.stays).map(|notice| notice.words.clone());
     let dispatch = dispatch.clone();
     use_effect_with(temporary, move |words| {
-        let timer = words
-            .clone()
-            .map(|words| Timeout::new(READ_MS, move || dispatch.dispatch(Action::Forget(words))));
+        let timer = words.clone().map(|words| {
+            Timeout::new(READ_MS, move || dispatch.dispatch(ViewChange::Forget(words)))
+        });
         move || drop(timer)
     });
 }

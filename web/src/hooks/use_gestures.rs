@@ -9,7 +9,7 @@ use yew::prelude::*;
 use crate::{
     hooks::target,
     platform::focus,
-    run::store::{Action, Dispatch, MenuRequest, Selection},
+    run::store::{Dispatch, MenuRequest, Selection, ViewChange},
 };
 
 /// The duration of a long press.
@@ -65,7 +65,7 @@ pub(crate) fn use_gestures(dispatch: &Dispatch) -> Gestures {
                 (0, 0) => at_element(hit, &element),
                 (x, y) => target::request(hit, &element, x, y),
             };
-            dispatch.dispatch(Action::OpenMenu(request));
+            dispatch.dispatch(ViewChange::OpenMenu(request));
         })
     };
 
@@ -109,7 +109,7 @@ fn begin_press(event: &PointerEvent, dispatch: &Dispatch, press: &Rc<RefCell<Pre
     let later = press.clone();
     let timer = Timeout::new(LONG_PRESS_MS, move || {
         later.borrow_mut().done = true;
-        dispatch.dispatch(Action::OpenMenu(target::request(hit, &element, x, y)));
+        dispatch.dispatch(ViewChange::OpenMenu(target::request(hit, &element, x, y)));
     });
 
     let mut press = press.borrow_mut();

@@ -12,7 +12,7 @@ use crate::{
             history::Visit,
             packed::{pack, unpack},
         },
-        store::{Action, State},
+        store::{Action, Edit, State},
     },
 };
 
@@ -47,7 +47,7 @@ pub(crate) fn use_kept_history(state: &UseReducerHandle<State>) -> bool {
         }
 
         if let Some(text) = storage::read_in_tab(VISIT) {
-            now.dispatch(Action::Resume(text.into()));
+            now.dispatch(Action::Edit(Edit::Resume(text.into())));
         }
         setter.set(true);
     });

@@ -8,7 +8,7 @@ use super::use_listener::use_listener;
 use crate::{
     platform::dialog,
     routes::Screen,
-    run::store::{Action, Dispatch},
+    run::store::{Action, Dispatch, Edit, Move, Pace, Transport, ViewChange},
 };
 
 /// The id of the dialog that lists the keys.
@@ -131,7 +131,7 @@ impl Focus {
 
 /// Returns whether a shortcut works on every screen, including those that show no run.
 const fn is_everywhere(action: &Action) -> bool {
-    matches!(action, Action::Undo | Action::Redo | Action::Dismiss)
+    matches!(action, Action::Edit(Edit::Undo | Edit::Redo) | Action::View(ViewChange::Dismiss))
 }
 
 fn action(event: &KeyboardEvent, focus: Focus) -> Option<Action> {
@@ -139,29 +139,31 @@ fn action(event: &KeyboardEvent, focus: Focus) -> Option<Action> {
     let key = event.key();
     if command || event.alt_key() {
         let undo = command && !event.alt_key() && key.eq_ignore_ascii_case("z");
-        return undo.then(|| if event.shift_key() { Action::Redo } else { Action::Undo });
+        return undo.then(|| {
+            if event.shift_key() { Action::Edit(Edit::Redo) } else { Action::Edit(Edit::Undo) }
+        });
     }
 
     let has_arrows = focus != Focus::Arrows;
     Some(match (key.as_str(), event.shift_key()) {
-        (" ", _) if focus == Focus::Page => Action::TogglePlay,
-        (".", _) => Action::TogglePlay,
-        ("ArrowLeft", true) if has_arrows => Action::StepBack,
-        ("ArrowRight", true) if has_arrows => Action::StepOn,
-        ("ArrowLeft", false) if has_arrows => Action::PrevPhase,
-        ("ArrowRight", false) if has_arrows => Action::NextPhase,
-        ("m", false) => Action::NextMarker,
-        ("M", true) => Action::PrevMarker,
-        ("Home", _) if has_arrows => Action::Home,
-        ("End", _) if has_arrows => Action::End,
-        ("[", _) => Action::Slower,
-        ("]", _) => Action::Faster,
-        ("p", false) => Action::NextPhase,
-        ("P", true) => Action::PrevPhase,
-        ("r" | "R", _) => Action::Restart,
-        ("f" | "F", _) => Action::Follow,
-        ("k" | "K", _) => Action::TogglePast,
-        ("Escape", _) => Action::Dismiss,
+        (" ", _) if focus == Focus::Page => Action::Transport(Transport::Toggle),
+        (".", _) => Action::Transport(Transport::Toggle),
+        ("ArrowLeft", true) if has_arrows => Action::Move(Move::StepBack),
+        ("ArrowRight", true) if has_arrows => Action::Move(Move::StepOn),
+        ("ArrowLeft", false) if has_arrows => Action::Move(Move::PrevPhase),
+        ("ArrowRight", false) if has_arrows => Action::Move(Move::NextPhase),
+        ("m", false) => Action::Move(Move::NextMarker),
+        ("M", true) => Action::Move(Move::PrevMarker),
+        ("Home", _) if has_arrows => Action::Move(Move::Home),
+        ("End", _) if has_arrows => Action::Move(Move::End),
+        ("[", _) => Action::Pace(Pace::Slower),
+        ("]", _) => Action::Pace(Pace::Faster),
+        ("p", false) => Action::Move(Move::NextPhase),
+        ("P", true) => Action::Move(Move::PrevPhase),
+        ("r" | "R", _) => Action::Move(Move::Restart),
+        ("f" | "F", _) => Action::Move(Move::Follow),
+        ("k" | "K", _) => Action::View(ViewChange::TogglePast),
+        ("Escape", _) => Action::View(ViewChange::Dismiss),
         _ => return None,
     })
 }

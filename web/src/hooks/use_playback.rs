@@ -3,12 +3,12 @@
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
-use crate::run::store::{Action, Dispatch, Playback, Rewind, State};
+use crate::run::store::{Dispatch, Playback, Rewind, State, Transport};
 
 /// The maximum wait after the user presses Play, who has already seen the current frame.
 const RESUME_MS: u32 = 200;
 
-/// Dispatches [`Action::Tick`] while the run is playing.
+/// Dispatches [`Transport::Tick`] while the run is playing.
 #[hook]
 pub(crate) fn use_playback(state: &State, dispatch: &Dispatch) {
     let dispatch = dispatch.clone();
@@ -28,7 +28,7 @@ pub(crate) fn use_playback(state: &State, dispatch: &Dispatch) {
                 _ if resumes || wait == 0 => RESUME_MS,
                 _ => wait,
             };
-            Timeout::new(wait, move || dispatch.dispatch(Action::Tick(steps)))
+            Timeout::new(wait, move || dispatch.dispatch(Transport::Tick(steps)))
         });
         move || drop(timer)
     });

@@ -4,7 +4,7 @@ use web_sys::{Event, EventTarget};
 use yew::prelude::*;
 
 use super::use_listener::use_listener;
-use crate::run::store::{Action, Dispatch};
+use crate::run::store::{Dispatch, Transport};
 
 /// Returns whether the popover `id` is open. The caller must include the popover in its first
 /// render, or opening it is never detected.
@@ -35,11 +35,11 @@ pub(crate) fn use_hold(is_open: bool, cursor: u32, dispatch: &Dispatch) {
     let dispatch = dispatch.clone();
     use_effect_with(is_open, move |&is_open| {
         if is_open {
-            dispatch.dispatch(Action::Hold(cursor));
+            dispatch.dispatch(Transport::Hold(cursor));
         }
         move || {
             if is_open {
-                dispatch.dispatch(Action::Release);
+                dispatch.dispatch(Transport::Release);
             }
         }
     });

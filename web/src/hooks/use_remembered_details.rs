@@ -6,7 +6,7 @@ use crate::{
     platform::{keys::Key, storage},
     run::{
         model::panel::{Details, Panel},
-        store::{Action, Dispatch},
+        store::{Dispatch, ViewChange},
     },
 };
 
@@ -27,7 +27,7 @@ pub(crate) fn use_remembered_details(key: Key<'static>, panel: u8, dispatch: &Di
             && !Details::starts_search(saved)
             && saved != Panel::Setup.number()
         {
-            dispatch.dispatch(Action::ShowPanel(saved));
+            dispatch.dispatch(ViewChange::ShowPanel(saved));
         }
     });
 }

@@ -8,7 +8,7 @@ use yew::prelude::*;
 use super::use_sliced::{Slices, use_sliced};
 use crate::run::{
     model::run::Run,
-    store::{Action, State},
+    store::{Action, State, ViewChange},
 };
 
 /// Returns the twins of a run, if it has any. The search ends when the component is removed.
@@ -26,7 +26,9 @@ pub(crate) fn use_asked_twin(state: &UseReducerHandle<State>) {
         (Some(place), Poll::Ready(Some(twins))) => {
             dispatcher.dispatch(Action::show_twin(twins, *place));
         }
-        (Some(_), Poll::Ready(None)) => dispatcher.dispatch(Action::AskTwin(None)),
+        (Some(_), Poll::Ready(None)) => {
+            dispatcher.dispatch(Action::View(ViewChange::AskTwin(None)))
+        }
         _ => {}
     });
 }

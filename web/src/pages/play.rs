@@ -16,7 +16,7 @@ use crate::{
             panel::{Column, Details, Panel},
             system::Family,
         },
-        store::{Action, Dispatch, Notice, State},
+        store::{Dispatch, Edit, Notice, State, ViewChange},
     },
     widgets::{
         controls::{
@@ -107,7 +107,7 @@ pub fn Play(props: &PlayProps) -> Html {
 
 /// Renders a notice, with Undo if it offers that.
 fn notice(notice: &Notice, dispatch: &Dispatch) -> Html {
-    let onclick = dispatch.on_click(Action::Undo).reform(|event| {
+    let onclick = dispatch.on_click(Edit::Undo).reform(|event| {
         // The button is about to disappear.
         focus::give_first(".play-button");
         event
@@ -127,12 +127,13 @@ fn run_tools(state: &State, dispatch: &Dispatch) -> Html {
 
     // The settings take the focus from the button that opens them, which Safari does not focus
     // itself.
-    let toggle_settings = dispatch.on_click(Action::ShowPanel(details.number())).reform(|event| {
-        focus::give_first(".more-settings");
-        event
-    });
+    let toggle_settings =
+        dispatch.on_click(ViewChange::ShowPanel(details.number())).reform(|event| {
+            focus::give_first(".more-settings");
+            event
+        });
     let edit_transactions =
-        dispatch.on_click(Action::ShowPanel(Panel::Setup.number())).reform(|event| {
+        dispatch.on_click(ViewChange::ShowPanel(Panel::Setup.number())).reform(|event| {
             _ = focus::give_first("#script") || focus::give_first(".edit-transactions");
             event
         });

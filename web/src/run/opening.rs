@@ -10,7 +10,7 @@ use coordinator_engine::{
 
 use crate::{
     routes::{self, Route, Screen, other_page},
-    run::store::{Action, Notice, Playback, Problem, State},
+    run::store::{Action, Edit, Notice, Playback, Problem, State, ViewChange},
 };
 
 /// The destination of a playground URL.
@@ -91,27 +91,27 @@ pub(crate) fn actions(received: &str) -> Vec<Action> {
     let route = route(received);
     let opened = action(received, false);
     let problem = match &opened {
-        Action::Open { link, .. } => misfit(received, &route, &link.scenario),
+        Action::Edit(Edit::Open { link, .. }) => misfit(received, &route, &link.scenario),
         _ => None,
     };
-    let is_played = matches!(opened, Action::Open { .. }) && route.screen.plays();
+    let is_played = matches!(opened, Action::Edit(Edit::Open { .. })) && route.screen.plays();
 
     let mut actions = Vec::new();
     if let Some(settings) = route.settings() {
-        actions.push(Action::Ask(settings));
+        actions.push(Action::View(ViewChange::Ask(settings)));
     }
-    actions.push(Action::Go(route.screen));
+    actions.push(Action::View(ViewChange::Go(route.screen)));
     actions.push(opened);
     if is_played {
-        actions.push(Action::AskTwin(route.twin()));
+        actions.push(Action::View(ViewChange::AskTwin(route.twin())));
     }
 
     // Opening a run clears the notice and the problem, so these come last.
     if let Some(warning) = warning(&route) {
-        actions.push(Action::Complain(warning.into()));
+        actions.push(Action::View(ViewChange::Complain(warning.into())));
     }
     if let Some(problem) = problem {
-        actions.push(Action::CannotOpen(problem));
+        actions.push(Action::View(ViewChange::CannotOpen(problem)));
     }
     actions
 }
@@ -119,8 +119,10 @@ pub(crate) fn actions(received: &str) -> Vec<Action> {
 /// Returns the action that opens a pasted link. A link with a cursor does not start playback.
 pub(crate) fn action(received: &str, play: bool) -> Action {
     match routes::link::parse(&route(received).run) {
-        Ok(link) => Action::Open { play: play && link.cursor.is_none(), link: Box::new(link) },
-        Err(error) => Action::CannotOpen(unreadable_link(received, &error)),
+        Ok(link) => {
+            Action::Edit(Edit::Open { play: play && link.cursor.is_none(), link: Box::new(link) })
+        }
+        Err(error) => Action::View(ViewChange::CannotOpen(unreadable_link(received, &error))),
     }
 }
 
@@ -206,7 +208,8 @@ mod tests {
     fn a_protocol_from_the_lab_is_said_to_be_played_there() {
         let program = Program::parse(TEMPLATES[0].source).expect("a template is right");
         let run = Draft::of_program(&program, 2).build().expect("it takes two participants");
-        let Action::CannotOpen(problem) = action(&Link::new(run).code(), false) else {
+        let Action::View(ViewChange::CannotOpen(problem)) = action(&Link::new(run).code(), false)
+        else {
             panic!("it opened")
         };
         assert!(problem.why.contains("in the Lab"), "{}", problem.why);
@@ -217,8 +220,11 @@ mod tests {
         let state = opened("#/check/3pc-commit?crashes=2");
         assert_eq!((state.screen, state.settings.query().as_str()), (Screen::Check, "crashes=2"));
         let actions = actions("#/check/3pc-commit?crashes=2");
-        let [Action::Ask(settings), Action::Go(Screen::Check), Action::Open { link, play: false }] =
-            &actions[..]
+        let [
+            Action::View(ViewChange::Ask(settings)),
+            Action::View(ViewChange::Go(Screen::Check)),
+            Action::Edit(Edit::Open { link, play: false }),
+        ] = &actions[..]
         else {
             panic!("{actions:?}")
         };
@@ -231,7 +237,7 @@ mod tests {
         let state = opened(url);
         assert_eq!((state.settings.budget.crashes, state.problem), (0, None));
         assert!(state.notice.is_some_and(|it| it.stays && it.words.contains("“crashes” twice")));
-        assert!(matches!(actions(url).last(), Some(Action::Complain(_))));
+        assert!(matches!(actions(url).last(), Some(Action::View(ViewChange::Complain(_)))));
     }
 
     #[test]

@@ -10,7 +10,6 @@ mod early;
 mod edit;
 mod fault_button;
 mod inject;
-mod kind;
 mod later_faults;
 mod lineage;
 mod notice;
@@ -28,13 +27,11 @@ mod walk;
 
 use yew::{Callback, MouseEvent, UseReducerDispatcher};
 
-pub use action::Action;
+pub use action::{Action, Edit, Move, Pace, Transport, ViewChange};
 pub use acts::Acts;
 pub(crate) use acts::without_faults;
 pub(crate) use detour::Detour;
-pub(crate) use fault_button::FaultButton;
-pub(crate) use fault_button::MessageFault;
-pub(crate) use kind::{Kind, Move, Transport};
+pub(crate) use fault_button::{FaultButton, MessageFault};
 pub(crate) use lineage::Lineage;
 pub(crate) use notice::Notice;
 pub use playback::Playback;
@@ -58,11 +55,12 @@ impl Dispatch {
     /// Returns a callback that shows a sentence about input that was refused.
     pub(crate) fn complaints(&self) -> Callback<std::rc::Rc<str>> {
         let dispatch = self.clone();
-        Callback::from(move |why| dispatch.dispatch(Action::Complain(why)))
+        Callback::from(move |why| dispatch.dispatch(ViewChange::Complain(why)))
     }
 
     /// Dispatches an action.
-    pub(crate) fn dispatch(&self, action: Action) {
+    pub(crate) fn dispatch(&self, action: impl Into<Action>) {
+        let action = action.into();
         match self {
             Self::Page(state) => state.dispatch(action),
             Self::Pane(run) => run.emit(action),
@@ -70,7 +68,12 @@ impl Dispatch {
     }
 
     /// Returns a click handler that dispatches an action.
-    pub(crate) fn on_click(&self, action: Action) -> Callback<MouseEvent> {
+    pub(crate) fn on_click(&self, action: impl Into<Action>) -> Callback<MouseEvent> {
+        self.click_handler(action.into())
+    }
+
+    /// This is not generic, so that the first load has only one copy of it.
+    fn click_handler(&self, action: Action) -> Callback<MouseEvent> {
         let dispatch = self.clone();
         Callback::from(move |_| dispatch.dispatch(action.clone()))
     }

@@ -15,7 +15,7 @@ use crate::{
     run::{
         diagram::space_time::window_of,
         model::run::Run,
-        store::{Action, Dispatch, State},
+        store::{Dispatch, State, ViewChange},
     },
     widgets::window,
 };
@@ -69,7 +69,7 @@ fn Words(props: &WordsProps) -> Html {
 
     let close = {
         let dispatch = dispatch.clone();
-        Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::ShowPast(None)))
+        Callback::from(move |_: MouseEvent| dispatch.dispatch(ViewChange::ShowPast(None)))
     };
     html! {
         <div class="causal-past">

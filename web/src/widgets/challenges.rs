@@ -18,7 +18,7 @@ use crate::{
     run::{
         challenge::{Attempt, COUNT, Challenge, Track},
         model::{panel::Column, system::Family},
-        store::{Action, Dispatch, State},
+        store::{Dispatch, Edit, State, ViewChange},
     },
     widgets::window::show_picture,
 };
@@ -165,9 +165,9 @@ impl ListModel {
             // A store waits for the user to choose the order of its statements.
             let play = *family != Family::Isolation && !reduced_motion();
             let replaces_run = link.scenario != *state.run.scenario();
-            dispatch.dispatch(Action::Open { link, play });
+            dispatch.dispatch(Edit::Open { link, play });
             if replaces_run {
-                dispatch.dispatch(Action::OfferUndo("The challenge replaced your run.".into()));
+                dispatch.dispatch(ViewChange::OfferUndo("The challenge replaced your run.".into()));
             }
             show_picture();
         }
@@ -274,7 +274,7 @@ fn announce_in_view(model: &ListModel) {
         return;
     }
     if let Some(index) = model.attempts.iter().rposition(|attempt| *attempt == Attempt::Solved) {
-        dispatch.dispatch(Action::Say(model.announcement(index).into()));
+        dispatch.dispatch(ViewChange::Say(model.announcement(index).into()));
     }
 }
 

@@ -21,7 +21,7 @@ use crate::{
     },
     run::{
         model::{early_copy::EarlyCopy, labels, run::Run},
-        store::{Action, Dispatch},
+        store::{Dispatch, Move},
     },
     widgets::{rich_text::with_whole_amounts, twins, window::show_picture},
 };
@@ -288,7 +288,7 @@ fn cause(cause: &Cause, props: &ConclusionProps, terms: &Terms) -> Html {
     let dispatch = props.dispatch.clone();
     let step = cause.step;
     let onclick = move |_| {
-        dispatch.dispatch(Action::Seek(step));
+        dispatch.dispatch(Move::Seek(step));
         show_picture();
         if let Some((line, on_line)) = &line {
             on_line.emit(*line);

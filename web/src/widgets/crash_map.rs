@@ -34,7 +34,7 @@ use crate::{
             run::Run,
             track::{LENGTH, OUTLINE_FONT, Track, percent, text_width},
         },
-        store::{Action, Dispatch},
+        store::{Dispatch, Edit, ViewChange},
     },
 };
 use scale::Scale;
@@ -53,7 +53,7 @@ pub(crate) struct CrashMapProps {
     /// Computes the maps, if the worker cannot replay the run.
     #[prop_or_default]
     pub(crate) source: Option<MapSource>,
-    /// Receives the [`Action::Open`] that plays a moment.
+    /// Receives the [`Edit::Open`] that plays a moment.
     pub(crate) dispatch: Dispatch,
 }
 
@@ -199,12 +199,14 @@ fn play_moment(
                 scenario,
                 before: before.clone(),
             }));
-            dispatch.dispatch(Action::Open { link: link.into(), play: !reduced_motion() });
+            dispatch.dispatch(Edit::Open { link: link.into(), play: !reduced_motion() });
             if has_lost_faults {
-                dispatch.dispatch(Action::Say(PREVENTED.into()));
+                dispatch.dispatch(ViewChange::Say(PREVENTED.into()));
             }
         }
-        Err(why) => dispatch.dispatch(Action::Complain(labels::sentence(&why.to_string()).into())),
+        Err(why) => {
+            dispatch.dispatch(ViewChange::Complain(labels::sentence(&why.to_string()).into()))
+        }
     })
 }
 

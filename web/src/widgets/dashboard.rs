@@ -19,7 +19,7 @@ use crate::{
             run::Run,
             vote::{Vote, Words},
         },
-        store::{Action, Dispatch, FaultButton, MenuRequest, Rules, Selection},
+        store::{Dispatch, FaultButton, MenuRequest, Rules, Selection, ViewChange},
     },
 };
 
@@ -143,5 +143,5 @@ fn name(run: &Run, button: FaultButton) -> &'static str {
 fn open_menu(button: FaultButton, below: &Element, dispatch: &Dispatch) {
     let bounds = below.get_bounding_client_rect();
     let request = MenuRequest::new(Selection::None, round(bounds.left()), round(bounds.bottom()));
-    dispatch.dispatch(Action::OpenFaultMenu(button, request));
+    dispatch.dispatch(ViewChange::OpenFaultMenu(button, request));
 }

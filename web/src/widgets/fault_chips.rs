@@ -22,7 +22,7 @@ use crate::{
             run::Run,
             vote::{Vote, step_of_vote},
         },
-        store::{Action, Dispatch},
+        store::{Action, Dispatch, Edit, Move, ViewChange},
     },
 };
 
@@ -57,13 +57,14 @@ pub(crate) fn FaultChips(FaultChipsProps { run, dispatch }: &FaultChipsProps) ->
     }
 
     let omitted = chips.len().saturating_sub(MAX_CHIPS);
-    let list_all = dispatch.on_click(Action::ShowPanel(Panel::Setup.number())).reform(|event| {
-        // If the settings are closed, they take the focus from this button when they open.
-        if !focus::give_first("#faults") {
-            focus::give_first(".more-faults");
-        }
-        event
-    });
+    let list_all =
+        dispatch.on_click(ViewChange::ShowPanel(Panel::Setup.number())).reform(|event| {
+            // If the settings are closed, they take the focus from this button when they open.
+            if !focus::give_first("#faults") {
+                focus::give_first(".more-faults");
+            }
+            event
+        });
 
     html! {
         <>
@@ -162,7 +163,7 @@ impl Chip {
             title: Some(labels::sentence(&title)),
             step: run.step_of(place),
             is_repair: fault.nature() == Nature::Repair,
-            removal: Action::Remove(place),
+            removal: Action::Edit(Edit::Remove(place)),
         })
     }
 
@@ -172,7 +173,7 @@ impl Chip {
             title: None,
             step: step_of_vote(run, vote.process),
             is_repair: false,
-            removal: Action::SetVote(vote.process, WorkOutcome::Done),
+            removal: Action::Edit(Edit::SetVote(vote.process, WorkOutcome::Done)),
         }
     }
 
@@ -190,7 +191,7 @@ impl Chip {
         html! {
             <li {class} title={title.clone()} style={length(&text)}>
                 if let Some(step) = step {
-                    <button type="button" onclick={on_seek.on_click(Action::Seek(step + 1))}>{ &text }</button>
+                    <button type="button" onclick={on_seek.on_click(Move::Seek(step + 1))}>{ &text }</button>
                 } else {
                     <span>{ &text }</span>
                 }

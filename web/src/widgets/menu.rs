@@ -23,7 +23,10 @@ use crate::{
     platform::focus,
     run::{
         model::{at_cursor::AtCursor, run::Run},
-        store::{Action, Dispatch, FaultButton, MenuRequest, MessageFault, Selection},
+        store::{
+            Action, Dispatch, FaultButton, MenuRequest, MessageFault, Selection, Transport,
+            ViewChange,
+        },
     },
     widgets::{
         controls::icon::{Icon, IconButton},
@@ -103,7 +106,7 @@ fn use_selected_message(props: &ActionMenuProps) -> bool {
     let dispatch = props.dispatch.clone();
     use_effect_with(applies, move |_| {
         if let Some(action) = action {
-            dispatch.dispatch(Action::CloseMenu);
+            dispatch.dispatch(ViewChange::CloseMenu);
             dispatch.dispatch(action);
         }
     });
@@ -146,7 +149,7 @@ fn Popup(props: &ActionMenuProps) -> Html {
                 return;
             };
             match (menu_key(&event).as_str(), *page) {
-                ("Escape", Page::Root) => dispatch.dispatch(Action::CloseMenu),
+                ("Escape", Page::Root) => dispatch.dispatch(ViewChange::CloseMenu),
                 ("Escape" | "ArrowLeft", Page::More | Page::Sends(_) | Page::Partition(_)) => {
                     page.set(Page::Root);
                 }
@@ -200,10 +203,10 @@ fn perform(act: Act, page: &UseStateHandle<Page>, dispatch: &Dispatch) {
         Act::Turn(to) => page.set(to),
         Act::Do(action) => {
             // A user who asks to see something needs the time to look at it.
-            if matches!(*action, Action::Select(_) | Action::ShowPast(_)) {
-                dispatch.dispatch(Action::Pause);
+            if matches!(*action, Action::View(ViewChange::Select(_) | ViewChange::ShowPast(_))) {
+                dispatch.dispatch(Transport::Pause);
             }
-            dispatch.dispatch(Action::CloseMenu);
+            dispatch.dispatch(ViewChange::CloseMenu);
             dispatch.dispatch(*action);
         }
     }
@@ -240,7 +243,7 @@ fn contents(props: &ActionMenuProps, page: Page) -> (String, Vec<Group>) {
 /// Renders a close button for phones, which have no Escape key.
 fn close_button(dispatch: &Dispatch) -> Html {
     let dispatch = dispatch.clone();
-    let onclick = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::CloseMenu));
+    let onclick = Callback::from(move |_: MouseEvent| dispatch.dispatch(ViewChange::CloseMenu));
     html! { <IconButton icon={Icon::Cross} name="Close this menu" class="menu-close" {onclick} /> }
 }
 

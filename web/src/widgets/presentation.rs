@@ -13,7 +13,7 @@ use crate::{
     hooks::{use_keys::is_for_the_page, use_listener::use_listener},
     platform::{focus, fullscreen},
     routes::Screen,
-    run::store::{Action, Dispatch, Speed, State},
+    run::store::{Action, Dispatch, Move, Pace, Speed, State, Transport, ViewChange},
 };
 
 /// The styles, bundled with this code to keep them out of the first load.
@@ -135,13 +135,13 @@ pub(crate) fn Presentation(props: &PresentationProps) -> Html {
     // itself.
     let on_fullscreen_change = use_callback(dispatch.clone(), |_: Event, dispatch| {
         if !fullscreen::is_on() {
-            dispatch.dispatch(Action::Go(Screen::Play));
+            dispatch.dispatch(ViewChange::Go(Screen::Play));
         }
     });
     use_listener(document, "fullscreenchange", on_fullscreen_change);
     use_effect_with((), |()| fullscreen::leave);
 
-    let end = dispatch.on_click(Action::Go(Screen::Play));
+    let end = dispatch.on_click(ViewChange::Go(Screen::Play));
     html! {
         <main class="present" tabindex="-1" {onclick}>
             <style>{ STYLE }</style>
@@ -181,19 +181,19 @@ fn action(key: &str, progress: &Progress) -> Option<Action> {
     let Progress { cursor, end, playing, has_notes, .. } = *progress;
     Some(match key {
         // During playback, skip straight to the next note.
-        "PageDown" if has_notes && playing => Action::NextNote,
+        "PageDown" if has_notes && playing => Action::Move(Move::NextNote),
         // Do not restart at the end of the run.
         "PageDown" if cursor == end => return None,
-        "PageDown" if has_notes => Action::Play,
-        "PageDown" | "ArrowRight" | "ArrowDown" => Action::NextPhase,
-        "PageUp" if has_notes => Action::PrevNote,
-        "PageUp" | "ArrowLeft" | "ArrowUp" => Action::PrevPhase,
-        " " => Action::TogglePlay,
-        "[" => Action::Slower,
-        "]" => Action::Faster,
-        "Home" => Action::Home,
-        "End" => Action::End,
-        "Escape" => Action::Go(Screen::Play),
+        "PageDown" if has_notes => Action::Transport(Transport::Play),
+        "PageDown" | "ArrowRight" | "ArrowDown" => Action::Move(Move::NextPhase),
+        "PageUp" if has_notes => Action::Move(Move::PrevNote),
+        "PageUp" | "ArrowLeft" | "ArrowUp" => Action::Move(Move::PrevPhase),
+        " " => Action::Transport(Transport::Toggle),
+        "[" => Action::Pace(Pace::Slower),
+        "]" => Action::Pace(Pace::Faster),
+        "Home" => Action::Move(Move::Home),
+        "End" => Action::Move(Move::End),
+        "Escape" => Action::View(ViewChange::Go(Screen::Play)),
         _ => return None,
     })
 }
@@ -201,8 +201,8 @@ fn action(key: &str, progress: &Progress) -> Option<Action> {
 /// Turns a move by beat into a move by step while Shift is held.
 fn by_step(action: Action, shift: bool) -> Action {
     match action {
-        Action::NextPhase if shift => Action::StepOn,
-        Action::PrevPhase if shift => Action::StepBack,
+        Action::Move(Move::NextPhase) if shift => Action::Move(Move::StepOn),
+        Action::Move(Move::PrevPhase) if shift => Action::Move(Move::StepBack),
         other => other,
     }
 }
@@ -218,7 +218,8 @@ mod tests {
     use crate::run::model::{notes::with_text_at, run::Run};
 
     fn presented(scenario: Scenario) -> Rc<State> {
-        Rc::new(State::new(&Link::new(scenario))).reduce(Action::Go(Screen::Present))
+        Rc::new(State::new(&Link::new(scenario)))
+            .reduce(Action::View(ViewChange::Go(Screen::Present)))
     }
 
     fn press(state: Rc<State>, keys: &[&str]) -> Rc<State> {

@@ -16,7 +16,7 @@ use crate::{
     routes::Screen,
     run::{
         model::{at_cursor::AtCursor, caption::Caption, panel::Column, run::Run},
-        store::{Action, Dispatch, Playback, State},
+        store::{Dispatch, Playback, State, ViewChange},
     },
     widgets::lazy::{Lazy, lazy},
 };
@@ -83,7 +83,7 @@ pub(crate) fn lean_scene(state: &State, at: &Rc<AtCursor>, dispatch: &Dispatch) 
 pub(crate) fn show_rules(dispatch: &Dispatch) -> Callback<MouseEvent> {
     let dispatch = dispatch.clone();
     Callback::from(move |_| {
-        dispatch.dispatch(Action::ShowPanel(Column::Rules.details().number()));
+        dispatch.dispatch(ViewChange::ShowPanel(Column::Rules.details().number()));
 
         // On a phone, the sheet is below the edge of the screen.
         spawn_local(async {

@@ -25,7 +25,7 @@ use crate::{
             space_time::{Picture, window_of},
         },
         model::run::Run,
-        store::{Action, Dispatch, Selection},
+        store::{Action, Dispatch, Move, Selection, ViewChange},
     },
 };
 use highlight::highlight;
@@ -145,15 +145,15 @@ fn action_of_click(event: &MouseEvent, picture: &Picture, sheet: &NodeRef) -> Op
         && let Ok(Some(mark)) = hit.closest(&format!("[{SEEK}]"))
         && let Some(cursor) = mark.get_attribute(SEEK).and_then(|text| text.parse().ok())
     {
-        return Some(Action::Seek(cursor));
+        return Some(Action::Move(Move::Seek(cursor)));
     }
 
     if let Some((hit, _)) = target::of(event) {
-        return Some(Action::Select(hit));
+        return Some(Action::View(ViewChange::Select(hit)));
     }
 
     let left = round(sheet.cast::<Element>()?.get_bounding_client_rect().left());
-    Some(Action::Seek(picture.diagram.cursor_at(event.client_x() - left)))
+    Some(Action::Move(Move::Seek(picture.diagram.cursor_at(event.client_x() - left))))
 }
 
 /// Renders markup from the core, which escapes the text in it.

@@ -20,7 +20,7 @@ use crate::{
             run::Run,
             system::{Change, Family, Variants},
         },
-        store::{Action, Acts, Dispatch},
+        store::{Action, Acts, Dispatch, Edit, Move, Transport},
     },
 };
 
@@ -86,16 +86,17 @@ fn apply(props: &SystemRowProps) -> Callback<Change> {
 
     Callback::from(move |change| {
         let Some(action) = acts.and_then(|acts| (acts.change)(&run, change)) else { return };
-        let restarts = playing && matches!(action, Action::Edit(..));
-        let plays = restarts || (matches!(action, Action::Replace(..)) && !reduced_motion());
+        let restarts = playing && matches!(action, Action::Edit(Edit::Change(..)));
+        let plays =
+            restarts || (matches!(action, Action::Edit(Edit::Replace(..))) && !reduced_motion());
 
         // Moving the cursor after the edit would clear its notice about dropped faults.
         if restarts {
-            dispatch.dispatch(Action::Home);
+            dispatch.dispatch(Move::Home);
         }
         dispatch.dispatch(action);
         if plays {
-            dispatch.dispatch(Action::Play);
+            dispatch.dispatch(Transport::Play);
         }
     })
 }

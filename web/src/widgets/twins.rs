@@ -12,7 +12,7 @@ use crate::{
     routes::twin::TwinPlace,
     run::{
         model::run::Run,
-        store::{Action, Dispatch},
+        store::{Action, Dispatch, Edit},
     },
 };
 
@@ -53,12 +53,12 @@ pub(crate) fn Pair(PairProps { twins, run, dispatch }: &PairProps) -> Html {
         }
     });
 
-    let back = dispatch.on_click(Action::Return).reform(|event| {
+    let back = dispatch.on_click(Edit::Return).reform(|event| {
         leave(&event);
         event
     });
     let link = Link::new(run.scenario().clone()).into();
-    let replay = dispatch.on_click(Action::Open { link, play: true }).reform(|event| {
+    let replay = dispatch.on_click(Edit::Open { link, play: true }).reform(|event| {
         show_picture();
         event
     });

@@ -11,7 +11,7 @@ use yew::prelude::*;
 use crate::{
     hooks::use_search::SearchHandle,
     platform::focus,
-    run::store::{Action, Dispatch, State},
+    run::store::{Dispatch, State, ViewChange},
 };
 
 /// Renders the promise and the searches, or nothing if the run's protocol promises every property
@@ -23,7 +23,7 @@ pub(super) fn allowed(state: &State, search: &SearchHandle, dispatch: &Dispatch)
         let (search, dispatch) = (search.clone(), dispatch.clone());
         let onclick = Callback::from(move |_: MouseEvent| {
             let settings = SearchSettings { states, ..SearchSettings::of_anomaly(anomaly) };
-            dispatch.dispatch(Action::Ask(settings.clone()));
+            dispatch.dispatch(ViewChange::Ask(settings.clone()));
             search.start(Link::new(run.scenario().clone()).code(), settings);
             focus::show_first(".check-outcome");
         });

@@ -20,7 +20,7 @@ use crate::{
     routes::variants::offered,
     run::{
         model::{check_names, labels, run::Run},
-        store::{Action, Dispatch},
+        store::{Dispatch, ViewChange},
     },
     widgets::{
         controls::{
@@ -123,7 +123,7 @@ impl Asking {
         Callback::from(move |value| {
             let mut settings = SearchSettings { scope: Scope::Single, ..settings.clone() };
             change(&mut settings, value);
-            dispatch.dispatch(Action::Ask(settings));
+            dispatch.dispatch(ViewChange::Ask(settings));
         })
     }
 
@@ -297,7 +297,7 @@ fn optional_number(
         let why =
             settings.set(id, text.trim()).err().map(|it| labels::sentence(&it.why.to_string()));
         if why.is_none() {
-            dispatch.dispatch(Action::Ask(settings));
+            dispatch.dispatch(ViewChange::Ask(settings));
         }
         say.emit(why.map(|why| Wrong { control: id.into(), why: why.into() }));
     });

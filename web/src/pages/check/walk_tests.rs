@@ -19,7 +19,7 @@ use crate::{
             system::{Change, Family},
         },
         opening::{self, Opening},
-        store::{Action, Acts, State},
+        store::{Action, Acts, Edit, State, ViewChange},
     },
     widgets::menu::tests::random_actions::{Random, check_run, logged, replies, walks},
 };
@@ -34,18 +34,20 @@ fn action(state: &State, search: &SearchState, random: &mut Random) -> Option<Ac
     match random.below(8) {
         0 => change(Change::Family(random.one(Family::ALL))),
         1 => change(Change::Participants(random.one([1, 2, 3]))),
-        2 => Some(Action::Undo),
+        2 => Some(Action::Edit(Edit::Undo)),
         3 => {
             let Stage::Done(checked) = &search.stage else { return None };
             let link = Link::parse(checked.report.link.as_ref()?).unwrap();
-            Some(Action::Open { link: link.into(), play: false })
+            Some(Action::Edit(Edit::Open { link: link.into(), play: false }))
         }
         4 => {
             let mut settings = settings(state);
             settings.budget.all_votes ^= true;
-            Some(Action::Ask(settings))
+            Some(Action::View(ViewChange::Ask(settings)))
         }
-        _ => Some(Action::Ask(random.search(state.run.scenario(), &settings(state)))),
+        _ => Some(Action::View(ViewChange::Ask(
+            random.search(state.run.scenario(), &settings(state)),
+        ))),
     }
 }
 
@@ -79,12 +81,15 @@ fn news(state: &State, search: &SearchState, random: &mut Random) -> Vec<News> {
 fn any_sequence_of_controls_leaves_a_page_that_renders_and_reopens() {
     walks(|random| {
         let first = Link::new(random.one(LIBRARY.iter()).scenario());
-        let mut state = Rc::new(State::new(&first)).reduce(Action::Go(Screen::Check));
+        let mut state =
+            Rc::new(State::new(&first)).reduce(Action::View(ViewChange::Go(Screen::Check)));
         let mut search = Rc::new(SearchState::default());
 
         for _ in 0..16 {
             if let Some(action) = action(&state, &search, random) {
-                state = state.reduce(logged(action)).reduce(Action::Go(Screen::Check));
+                state = state
+                    .reduce(logged(action))
+                    .reduce(Action::View(ViewChange::Go(Screen::Check)));
                 check_run(&state);
             }
             for news in news(&state, &search, random) {

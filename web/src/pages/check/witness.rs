@@ -19,7 +19,7 @@ use crate::{
     run::{
         model::run::Run,
         opening,
-        store::{Action, Dispatch},
+        store::{Action, Dispatch, Edit, Move, ViewChange},
     },
     widgets::{
         conclusion::Conclusion, controls::ordering::ordering, panels::event_list::EventList,
@@ -135,7 +135,7 @@ fn FoundCause(props: &FoundCauseProps) -> Html {
     let scenario = run.scenario().clone();
     let dispatch = props.dispatch.clone();
     let open = Callback::from(move |action| {
-        if let Action::Seek(cursor) = action {
+        if let Action::Move(Move::Seek(cursor)) = action {
             open_at(&scenario, cursor, &dispatch);
         }
     });
@@ -169,9 +169,9 @@ fn FoundEvents(props: &FoundEventsProps) -> Html {
     let act = {
         let (open, cursor, end) = (open.clone(), cursor.setter(), run.end());
         Callback::from(move |action| match action {
-            Action::Seek(cursor) => open.emit(cursor),
-            Action::StepBack => cursor.set(Some(at.saturating_sub(1).max(1))),
-            Action::StepOn => cursor.set(Some((at + 1).min(end))),
+            Action::Move(Move::Seek(cursor)) => open.emit(cursor),
+            Action::Move(Move::StepBack) => cursor.set(Some(at.saturating_sub(1).max(1))),
+            Action::Move(Move::StepOn) => cursor.set(Some((at + 1).min(end))),
             _ => {}
         })
     };
@@ -204,8 +204,8 @@ fn after_last_fault(run: &Run) -> u32 {
 
 fn open_at(scenario: &Scenario, cursor: u32, dispatch: &Dispatch) {
     let link = Link { cursor: Some(cursor), ..Link::new(scenario.clone()) };
-    dispatch.dispatch(Action::Go(Screen::Play));
-    dispatch.dispatch(Action::Open { link: Box::new(link), play: false });
+    dispatch.dispatch(ViewChange::Go(Screen::Play));
+    dispatch.dispatch(Edit::Open { link: Box::new(link), play: false });
 }
 
 /// Returns a callback that copies a run's link and shows a notice.
@@ -220,7 +220,7 @@ fn copy_link(link: &str, dispatch: &Dispatch) -> Callback<MouseEvent> {
             } else {
                 "The browser blocked clipboard access. Open the run in Play and copy the URL from the address bar."
             };
-            dispatch.dispatch(Action::Say(words.into()));
+            dispatch.dispatch(ViewChange::Say(words.into()));
         });
         clipboard::copy(&address, on_copied);
     })
@@ -236,7 +236,7 @@ pub(crate) fn open_in_play(link: &str, dispatch: &Dispatch) -> Callback<MouseEve
 pub(super) fn play(dispatch: &Dispatch) -> Callback<String> {
     let dispatch = dispatch.clone();
     Callback::from(move |link: String| {
-        dispatch.dispatch(Action::Go(Screen::Play));
+        dispatch.dispatch(ViewChange::Go(Screen::Play));
         dispatch.dispatch(opening::action(&link, !reduced_motion()));
     })
 }

@@ -14,7 +14,7 @@ use crate::{
             next_actions::{MAX_REPAIRS, repairs_at},
             vote::Vote,
         },
-        store::{Action as RunAction, Dispatch},
+        store::{Action as RunAction, Dispatch, Edit},
     },
     widgets::fault_chips::{Chip, MAX_CHIPS, STYLE, rule_chip},
 };
@@ -162,7 +162,7 @@ impl Repair {
             focus::give_first(".play-button");
             dispatch.dispatch(Action::In(
                 place,
-                RunAction::InjectAt { cursor, fault, play: !reduced_motion() },
+                RunAction::Edit(Edit::InjectAt { cursor, fault, play: !reduced_motion() }),
             ));
         };
         html! { <button type="button" class="plain" {onclick}>{ &self.label }</button> }

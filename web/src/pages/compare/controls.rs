@@ -12,7 +12,7 @@ use super::{
 use crate::{
     platform::focus,
     routes::theme::Theme,
-    run::store::{Action as RunAction, Dispatch},
+    run::store::{Action as RunAction, Dispatch, Edit, Move},
     widgets::controls::{
         exports::{files, present_button, presenting},
         field::SelectField,
@@ -41,7 +41,7 @@ pub(super) fn top_bar(
     let tools = html! {
         <nav class="tools" aria-label="Tools">
             <IconButton icon={Icon::Undo} name="Undo" hint="Ctrl+Z"
-                disabled={!state.can_undo()} onclick={act(Action::All(RunAction::Undo))} />
+                disabled={!state.can_undo()} onclick={act(Action::All(RunAction::Edit(Edit::Undo)))} />
             <Showing state={state.clone()} dispatch={in_all.clone()} />
             { present_button(in_all) }
             <div class="narrow-only">{ files("Present, search, help and theme", menu) }</div>
@@ -73,7 +73,7 @@ fn slider(state: &State, in_all: &Dispatch) -> Html {
     let oninput = Callback::from(move |event: InputEvent| {
         let input = event.target().and_then(|it| it.dyn_into::<HtmlInputElement>().ok());
         if let Some(row) = input.and_then(|it| it.value().parse().ok()) {
-            in_all.dispatch(RunAction::Seek(row));
+            in_all.dispatch(RunAction::Move(Move::Seek(row)));
         }
     });
 

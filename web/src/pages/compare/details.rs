@@ -12,7 +12,10 @@ use super::{
 };
 use crate::{
     platform::focus,
-    run::{model::labels, store::Action as RunAction},
+    run::{
+        model::labels,
+        store::{Action as RunAction, Move},
+    },
     widgets::controls::{
         icon::{Icon, icon},
         ordering::ordering,
@@ -72,7 +75,7 @@ impl DetailsProps {
         let place = self.place;
         let dispatch = self.dispatch.clone();
         Callback::from(move |_| {
-            dispatch.dispatch(Action::In(place, RunAction::Seek(cursor)));
+            dispatch.dispatch(Action::In(place, RunAction::Move(Move::Seek(cursor))));
             focus::show_first(".panes");
         })
     }

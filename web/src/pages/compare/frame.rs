@@ -14,7 +14,7 @@ use super::{
 use crate::{
     hooks::{use_keys::use_run_keys, use_theme},
     routes::{Screen, compare::theme_of},
-    run::store::{Action as RunAction, Dispatch, MenuRequest},
+    run::store::{Action as RunAction, Dispatch, MenuRequest, ViewChange},
     widgets::presentation,
 };
 
@@ -26,7 +26,7 @@ impl Played {
     /// Builds the state from a URL, ignoring presentation mode.
     fn of(address: &str) -> Self {
         let mut state = State::of(address);
-        state.walk(&RunAction::Go(Screen::Play));
+        state.walk(&RunAction::View(ViewChange::Go(Screen::Play)));
         Self(state)
     }
 }
@@ -39,15 +39,19 @@ impl Reducible for Played {
         // A run that could not be parsed stays missing, so its notice must survive other actions.
         let notice = next.notice.take();
         match action {
-            Action::All(RunAction::Dismiss) => next.walk(&RunAction::Dismiss),
+            Action::All(RunAction::View(ViewChange::Dismiss)) => {
+                next.walk(&RunAction::View(ViewChange::Dismiss))
+            }
             Action::All(action) => next.play(&action),
             // An embedded comparison has no fault menu, so a request for one only selects the
             // target.
             Action::In(
                 place,
-                RunAction::OpenMenu(MenuRequest { target, .. }) | RunAction::Select(target),
+                RunAction::View(
+                    ViewChange::OpenMenu(MenuRequest { target, .. }) | ViewChange::Select(target),
+                ),
             ) => {
-                next.act(place, RunAction::Select(target));
+                next.act(place, RunAction::View(ViewChange::Select(target)));
             }
             _ => {}
         }
@@ -109,7 +113,12 @@ mod tests {
     #[test]
     fn what_cannot_be_read_stays_told() {
         let mut frame = Rc::new(Played::of("#/compare/rubbish,3pc"));
-        for action in [RunAction::StepOn, RunAction::Play, RunAction::Tick(2), RunAction::Dismiss] {
+        for action in [
+            RunAction::Move(Move::StepOn),
+            RunAction::Transport(Transport::Play),
+            RunAction::Transport(Transport::Tick(2)),
+            RunAction::View(ViewChange::Dismiss),
+        ] {
             frame = frame.reduce(Action::All(action));
             let notice = frame.0.notice.as_ref().expect("it is told");
             assert!(notice.words.starts_with("“rubbish” was skipped"), "{}", notice.words);
@@ -121,12 +130,13 @@ mod tests {
         let frame = Rc::new(Played::of("#/compare/2pc-abort,3pc"));
         let target = Selection::Process(ProcessId(1));
         let request = MenuRequest::new(target, 0, 0);
-        let shown = frame.clone().reduce(Action::In(1, RunAction::OpenMenu(request)));
+        let shown =
+            frame.clone().reduce(Action::In(1, RunAction::View(ViewChange::OpenMenu(request))));
         let run = &shown.0.panes[1].state;
         assert_eq!((run.selection, &run.menu), (target, &None));
-        let dismissed = shown.reduce(Action::All(RunAction::Dismiss));
+        let dismissed = shown.reduce(Action::All(RunAction::View(ViewChange::Dismiss)));
         assert_eq!(dismissed.0.panes[1].state.selection, Selection::None);
-        let crash = RunAction::Intervene(Fault::Crash(ProcessId(0)));
+        let crash = RunAction::Edit(Edit::Intervene(Fault::Crash(ProcessId(0))));
         assert_eq!(frame.clone().reduce(Action::In(0, crash)).0, frame.0);
     }
 

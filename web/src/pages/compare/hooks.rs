@@ -18,7 +18,7 @@ use crate::{
         compare::{self, Address},
         lab,
     },
-    run::store::{Action as RunAction, Dispatch},
+    run::store::{Action as RunAction, Dispatch, Transport},
 };
 
 /// The delay between URL updates, so that scrubbing does not flood the browser's history.
@@ -29,7 +29,7 @@ pub(super) fn first_state() -> State {
     let fragment = page::fragment();
     let mut state = State::of(&fragment);
     if autoplays(&fragment) {
-        state.play(&RunAction::Play);
+        state.play(&RunAction::Transport(Transport::Play));
     }
     state
 }
@@ -54,7 +54,7 @@ pub(super) fn use_address(state: &UseReducerHandle<State>) {
         let play = autoplays(&fragment);
         dispatcher.dispatch(Action::Open(fragment));
         if play {
-            dispatcher.dispatch(Action::All(RunAction::Play));
+            dispatcher.dispatch(Action::All(RunAction::Transport(Transport::Play)));
         }
     });
 
@@ -136,7 +136,7 @@ pub(super) fn use_playback(state: &State, in_all: &Dispatch) {
     let next = state.is_playing().then(|| (state.row, state.next_ms(), state.rows_to_next_frame()));
     use_effect_with(next, move |next| {
         let timer = next.map(|(_, wait, rows)| {
-            Timeout::new(wait, move || in_all.dispatch(RunAction::Tick(rows)))
+            Timeout::new(wait, move || in_all.dispatch(RunAction::Transport(Transport::Tick(rows))))
         });
         move || drop(timer)
     });

@@ -14,7 +14,7 @@ use crate::{
     routes::variants::offered,
     run::{
         model::at_cursor::AtCursor,
-        store::{Action as RunAction, Dispatch},
+        store::{Action as RunAction, Dispatch, ViewChange},
     },
     widgets::{
         causal_past::{self, PastOf},
@@ -69,7 +69,9 @@ pub(super) fn PaneView(props: &PaneProps) -> Html {
         let dispatch = dispatch.clone();
         use_callback(place, move |action: RunAction, place| {
             dispatch.dispatch(match action {
-                RunAction::ShowPanel(_) => Action::All(RunAction::Say(NO_PANELS.into())),
+                RunAction::View(ViewChange::ShowPanel(_)) => {
+                    Action::All(RunAction::View(ViewChange::Say(NO_PANELS.into())))
+                }
                 action => Action::In(*place, action),
             });
         })

@@ -12,7 +12,7 @@ use super::{
 };
 use crate::{
     routes::{compare::in_theme, theme::Theme},
-    run::store::{Action as RunAction, Dispatch},
+    run::store::{Dispatch, Transport},
     widgets::{
         controls::{
             saving,
@@ -53,7 +53,7 @@ pub(super) fn Showing(props: &ShowingProps) -> Html {
         let (is_open, dispatch, playing) = (is_open.setter(), dispatch.clone(), state.is_playing());
         Callback::from(move |_: MouseEvent| {
             if playing {
-                dispatch.dispatch(RunAction::TogglePlay);
+                dispatch.dispatch(Transport::Toggle);
             }
             is_open.set(true);
         })

@@ -24,7 +24,7 @@ use crate::{
     },
     run::{
         model::labels,
-        store::{Action as RunAction, Notice, Playback, Rewind, State as RunState},
+        store::{Action as RunAction, Notice, Playback, Rewind, State as RunState, ViewChange},
     },
 };
 
@@ -112,7 +112,7 @@ impl State {
         state.play_lineup();
         state.stand(row);
         if presented {
-            state.walk(&RunAction::Go(Screen::Present));
+            state.walk(&RunAction::View(ViewChange::Go(Screen::Present)));
         }
         state
     }
@@ -222,7 +222,11 @@ impl State {
         let is_presented = !self.panes.is_empty() && self.is_presented();
         let opened = |under: &Under| {
             let state = Rc::new(RunState::new(&Link::new(under.scenario.clone())));
-            if is_presented { state.reduce(RunAction::Go(Screen::Present)) } else { state }
+            if is_presented {
+                state.reduce(RunAction::View(ViewChange::Go(Screen::Present)))
+            } else {
+                state
+            }
         };
         let runs = (0..self.lineup.runs().len()).map(|place| {
             let under = self.lineup.under(place);

@@ -14,7 +14,7 @@ use crate::{
     run::{
         diagram::round,
         model::vote::Words,
-        store::{Action as RunAction, Dispatch, FaultButton, MenuRequest, Selection},
+        store::{Action as RunAction, Dispatch, FaultButton, MenuRequest, Selection, ViewChange},
     },
     widgets::{dashboard::offered_buttons, system_row::size_field},
 };
@@ -94,5 +94,6 @@ fn open_menu(button: FaultButton, place: usize, dispatch: &UseReducerDispatcher<
     }
     let bounds = opener.get_bounding_client_rect();
     let request = MenuRequest::new(Selection::None, round(bounds.left()), round(bounds.bottom()));
-    dispatch.dispatch(Action::In(place, RunAction::OpenFaultMenu(button, request)));
+    dispatch
+        .dispatch(Action::In(place, RunAction::View(ViewChange::OpenFaultMenu(button, request))));
 }

@@ -8,7 +8,7 @@ use yew::Reducible;
 use super::state::State;
 use crate::run::{
     model::run::Run,
-    store::{Action as RunAction, Kind, Move, Notice, Playback, Transport},
+    store::{Action as RunAction, Edit, Move, Notice, Playback, Transport, ViewChange},
 };
 
 /// A process and its run.
@@ -17,34 +17,38 @@ type ProcessOfRun = (Rc<Run>, ProcessId);
 impl State {
     /// Applies an action to all runs.
     pub(super) fn walk(&mut self, action: &RunAction) {
-        match action.kind() {
-            Kind::Move(Move::Follow) => self.act(self.front, RunAction::Follow),
-            Kind::Move(_) | Kind::Transport(_) | Kind::Pace(_) => self.play(action),
-            Kind::Run(_) | Kind::View => self.change_page(action),
+        match *action {
+            RunAction::Move(Move::Follow) => self.act(self.front, RunAction::Move(Move::Follow)),
+            RunAction::Move(_) | RunAction::Transport(_) | RunAction::Pace(_) => self.play(action),
+            RunAction::Edit(_) | RunAction::View(_) => self.change_page(action),
         }
     }
 
     /// Applies a navigation or playback action, as a read-only comparison does.
     pub(super) fn play(&mut self, action: &RunAction) {
-        match action.kind() {
-            Kind::Move(destination) => self.move_to(destination),
-            Kind::Transport(input) => self.transport(input),
-            Kind::Pace(_) => self.in_each(action),
-            Kind::Run(_) | Kind::View => {}
+        match *action {
+            RunAction::Move(destination) => self.move_to(destination),
+            RunAction::Transport(input) => self.transport(input),
+            RunAction::Pace(_) => self.in_each(action),
+            RunAction::Edit(_) | RunAction::View(_) => {}
         }
     }
 
     /// Applies an action that has a meaning for the whole page. The others need a pane.
     fn change_page(&mut self, action: &RunAction) {
         match action {
-            RunAction::Go(_) => self.in_each(action),
-            RunAction::TogglePast => self.toggle_past(),
-            RunAction::Undo => self.turn_back(true),
-            RunAction::Redo => self.turn_back(false),
-            RunAction::Dismiss => self.dismiss(),
-            RunAction::Say(words) => self.notice = Some(Notice::that_goes(words.clone())),
-            RunAction::Complain(words) => self.notice = Some(Notice::that_stays(words.clone())),
-            RunAction::Forget(sentence) => {
+            RunAction::View(ViewChange::Go(_)) => self.in_each(action),
+            RunAction::View(ViewChange::TogglePast) => self.toggle_past(),
+            RunAction::Edit(Edit::Undo) => self.turn_back(true),
+            RunAction::Edit(Edit::Redo) => self.turn_back(false),
+            RunAction::View(ViewChange::Dismiss) => self.dismiss(),
+            RunAction::View(ViewChange::Say(words)) => {
+                self.notice = Some(Notice::that_goes(words.clone()))
+            }
+            RunAction::View(ViewChange::Complain(words)) => {
+                self.notice = Some(Notice::that_stays(words.clone()))
+            }
+            RunAction::View(ViewChange::Forget(sentence)) => {
                 self.notice.take_if(|notice| notice.goes_with(sentence));
             }
             _ => {}
@@ -135,12 +139,12 @@ impl State {
     /// Dismisses the topmost item.
     fn dismiss(&mut self) {
         if let Some(place) = self.panes.iter().position(|pane| pane.state.menu.is_some()) {
-            self.act(place, RunAction::CloseMenu);
+            self.act(place, RunAction::View(ViewChange::CloseMenu));
         } else if self.notice.take().is_some() {
         } else if self.past().is_some() {
             self.show_past(None);
         } else {
-            self.in_each(&RunAction::Dismiss);
+            self.in_each(&RunAction::View(ViewChange::Dismiss));
         }
     }
 
@@ -166,7 +170,10 @@ impl State {
     /// acted last.
     fn toggle_past(&mut self) {
         let of = self.past().is_none().then(|| {
-            let there = self.panes[self.front].state.clone().reduce(RunAction::TogglePast);
+            let there = self.panes[self.front]
+                .state
+                .clone()
+                .reduce(RunAction::View(ViewChange::TogglePast));
             Some((there.run.clone(), there.past_of?))
         });
         let of = of.flatten();

@@ -24,7 +24,7 @@ use crate::{
         design::Content,
         lab::{self, CheckSetup, SourceKind},
     },
-    run::store::{Action as RunAction, State as RunState},
+    run::store::{Action as RunAction, Move, State as RunState, Transport},
 };
 
 /// The reason that a text was not replaced.
@@ -296,8 +296,14 @@ impl State {
         let speed = self.run.as_ref().map_or_default(|run| run.speed);
         self.run = self.expected.clone().map(|scenario| {
             let state = RunState { speed, ..RunState::new(&Link::new(scenario)) };
-            let end = RunAction::Seek(self.broken_at(&state).unwrap_or_else(|| state.run.end()));
-            Rc::new(state).reduce(if play && self.may_play { RunAction::Play } else { end })
+            let end = RunAction::Move(Move::Seek(
+                self.broken_at(&state).unwrap_or_else(|| state.run.end()),
+            ));
+            Rc::new(state).reduce(if play && self.may_play {
+                RunAction::Transport(Transport::Play)
+            } else {
+                end
+            })
         });
 
         let diagnosis = self.diagnosis().map(String::from);
@@ -357,7 +363,7 @@ impl Reducible for State {
             next.check = Check::of(&text);
             (next.subject, next.expected) = (None, None);
             next.text = text;
-            next.act(RunAction::Pause);
+            next.act(RunAction::Transport(Transport::Pause));
         }
         next.into()
     }

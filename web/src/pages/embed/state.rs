@@ -6,7 +6,7 @@ use yew::Reducible;
 
 use crate::{
     routes::embed::Embedding,
-    run::store::{Action, Kind, Move, Rules, State, Transport},
+    run::store::{Action, Move, Rules, State, Transport, ViewChange},
 };
 
 /// A run with a restricted cursor range.
@@ -33,22 +33,21 @@ impl ReadOnly {
     fn allowed(&self, action: Action) -> Vec<Action> {
         let (first, last) = self.track;
         let plays_again = self.state.cursor >= last && !self.state.is_playing();
-        match (action.kind(), &action) {
-            (Kind::Transport(Transport::Play | Transport::Toggle), _) if plays_again => {
-                vec![Action::Seek(first), Action::Play]
+        match action {
+            Action::Transport(Transport::Play | Transport::Toggle) if plays_again => {
+                vec![Move::Seek(first).into(), Transport::Play.into()]
             }
-            (Kind::Move(Move::Restart), _) => vec![Action::Seek(first)],
+            Action::Move(Move::Restart) => vec![Move::Seek(first).into()],
             // An embedded run has no fault menu, so a request for one only selects the target.
-            (Kind::View, Action::OpenMenu(request)) => vec![Action::Select(request.target)],
-            (Kind::View, Action::Select(_) | Action::Dismiss) => vec![action],
-            (
-                Kind::Move(Move::NextNote | Move::PrevNote)
-                | Kind::Transport(Transport::Hold(_) | Transport::Release)
-                | Kind::Run(_)
-                | Kind::View,
-                _,
-            ) => vec![],
-            (Kind::Move(_) | Kind::Transport(_) | Kind::Pace(_), _) => vec![action],
+            Action::View(ViewChange::OpenMenu(request)) => {
+                vec![ViewChange::Select(request.target).into()]
+            }
+            Action::View(ViewChange::Select(_) | ViewChange::Dismiss) => vec![action],
+            Action::Move(Move::NextNote | Move::PrevNote)
+            | Action::Transport(Transport::Hold(_) | Transport::Release)
+            | Action::Edit(_)
+            | Action::View(_) => vec![],
+            Action::Move(_) | Action::Transport(_) | Action::Pace(_) => vec![action],
         }
     }
 }
@@ -63,7 +62,7 @@ impl Reducible for ReadOnly {
         let (first, last) = self.track;
         let within = state.cursor.clamp(first, last);
         if within != state.cursor || (state.is_playing() && within == last) {
-            state = state.reduce(Action::Seek(within));
+            state = state.reduce(Action::Move(Move::Seek(within)));
         }
         if Rc::ptr_eq(&state, &self.state) { self } else { Rc::new(Self { state, ..*self }) }
     }
@@ -90,13 +89,20 @@ mod tests {
         let run = opened("#/embed/2pc-commit?from=3&to=9");
         assert_eq!(run.state.cursor, 3);
         let cursor = |actions: &[Action]| after(run.clone(), actions.to_vec()).state.cursor;
-        assert_eq!(cursor(&[Action::StepBack]), 3);
-        assert_eq!(cursor(&[Action::Home]), 3);
-        assert_eq!(cursor(&[Action::End]), 9);
-        assert_eq!(cursor(&[Action::Seek(7), Action::Restart]), 3);
-        let played = after(run.clone(), [Action::Play, Action::Tick(4), Action::Tick(4)]);
+        assert_eq!(cursor(&[Action::Move(Move::StepBack)]), 3);
+        assert_eq!(cursor(&[Action::Move(Move::Home)]), 3);
+        assert_eq!(cursor(&[Action::Move(Move::End)]), 9);
+        assert_eq!(cursor(&[Action::Move(Move::Seek(7)), Action::Move(Move::Restart)]), 3);
+        let played = after(
+            run.clone(),
+            [
+                Action::Transport(Transport::Play),
+                Action::Transport(Transport::Tick(4)),
+                Action::Transport(Transport::Tick(4)),
+            ],
+        );
         assert_eq!((played.state.cursor, played.state.is_playing()), (9, false));
-        let again = after(played, [Action::TogglePlay]);
+        let again = after(played, [Action::Transport(Transport::Toggle)]);
         assert_eq!((again.state.cursor, again.state.is_playing()), (3, true));
         let beyond = opened("#/embed/2pc-commit?from=900&to=901");
         assert_eq!(beyond.track, (beyond.state.run.end(), beyond.state.run.end()));
@@ -107,10 +113,12 @@ mod tests {
         let run = opened("#/embed/2pc-commit@5");
         let target = Selection::Process(ProcessId(1));
         let request = MenuRequest::new(target, 0, 0);
-        let same =
-            after(run.clone(), [Action::Intervene(Fault::Crash(ProcessId(1))), Action::Undo]);
+        let same = after(
+            run.clone(),
+            [Action::Edit(Edit::Intervene(Fault::Crash(ProcessId(1)))), Action::Edit(Edit::Undo)],
+        );
         assert!(Rc::ptr_eq(&run, &same));
-        let shown = after(run, [Action::OpenMenu(request)]);
+        let shown = after(run, [Action::View(ViewChange::OpenMenu(request))]);
         assert_eq!((&shown.state.menu, shown.state.selection), (&None, target));
     }
 }

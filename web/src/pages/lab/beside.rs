@@ -13,7 +13,7 @@ use crate::{
     editor::{on, run_view::diagram},
     run::{
         model::labels,
-        store::{Action as RunAction, Dispatch, Selection},
+        store::{Action as RunAction, Dispatch, Move, Selection},
     },
     widgets::{
         controls::icon::{Icon, icon},
@@ -52,7 +52,7 @@ pub(super) fn model(state: &Store) -> Html {
     let dispatch = {
         let dispatch = state.dispatcher();
         Dispatch::Pane(Callback::from(move |action: RunAction| {
-            if let RunAction::Seek(cursor) = action {
+            if let RunAction::Move(Move::Seek(cursor)) = action {
                 dispatch.dispatch(Action::SeekModel(cursor));
             }
         }))

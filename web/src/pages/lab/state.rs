@@ -25,7 +25,7 @@ use crate::{
     routes::lab::{self, CheckSetup, Opened, SourceKind},
     run::{
         model::{labels, system::Change},
-        store::{Action as RunAction, Acts, State as RunState},
+        store::{Action as RunAction, Acts, Edit, Move, State as RunState},
     },
 };
 
@@ -257,7 +257,10 @@ impl State {
 
     fn resize(&mut self, size: u8) {
         if let Some(origin) = self.origin.take() {
-            self.act(RunAction::Open { link: Box::new(Link::new(origin)), play: false });
+            self.act(RunAction::Edit(Edit::Open {
+                link: Box::new(Link::new(origin)),
+                play: false,
+            }));
         }
         if let Some(action) = (Acts::ALL.change)(&self.run.run, Change::Participants(size)) {
             self.act(action);
@@ -324,12 +327,12 @@ impl State {
 
         self.origin = Some(self.checked_run().undisturbed());
         let cursor = link.cursor;
-        self.act(RunAction::Open { link: Box::new(link), play: false });
+        self.act(RunAction::Edit(Edit::Open { link: Box::new(link), play: false }));
         self.run.run.explain(&self.settings.goal.properties(self.run.run.scenario()));
         let cursor = cursor.unwrap_or_else(|| shown_at(&self.run.run));
         // Passing the end first shows the conclusion, even if the goal is reached earlier.
-        self.act(RunAction::End);
-        self.act(RunAction::Seek(cursor));
+        self.act(RunAction::Move(Move::End));
+        self.act(RunAction::Move(Move::Seek(cursor)));
     }
 }
 

@@ -18,7 +18,10 @@ use crate::{
     hooks::use_job::JobHandle,
     platform::media::reduced_motion,
     routes::lab,
-    run::{model::check_names, store::Action as RunAction},
+    run::{
+        model::check_names,
+        store::{Action as RunAction, Move, Transport},
+    },
     widgets::{
         check_notes::notes_below_headline,
         smaller_cases::smaller_cases,
@@ -70,8 +73,8 @@ fn play(state: &Store) -> Callback<String> {
         dispatch.dispatch(Action::ShowFound(link));
         dispatch.dispatch(Action::Front(Part::Run));
         if !reduced_motion() {
-            dispatch.dispatch(Action::Run(RunAction::Seek(0)));
-            dispatch.dispatch(Action::Run(RunAction::Play));
+            dispatch.dispatch(Action::Run(RunAction::Move(Move::Seek(0))));
+            dispatch.dispatch(Action::Run(RunAction::Transport(Transport::Play)));
         }
     })
 }

@@ -6,7 +6,7 @@ use yew::prelude::*;
 use crate::{
     run::{
         model::next_actions,
-        store::{Action, Dispatch, FaultButton, State},
+        store::{Dispatch, Edit, FaultButton, State},
     },
     widgets::dashboard::{fault_button, offered_buttons},
 };
@@ -34,7 +34,7 @@ pub(super) fn fault_row(state: &State, dispatch: &Dispatch) -> Html {
                 <button type="button" disabled=true title="No process is down">{ "Restart" }</button>
             }
             for (label, fault) in repairs {
-                <button type="button" onclick={dispatch.on_click(Action::Intervene(fault))}>{ label }</button>
+                <button type="button" onclick={dispatch.on_click(Edit::Intervene(fault))}>{ label }</button>
             }
             <span class="may">
                 { if has_ended { "The run has ended. Step back to add a fault." } else { "Or touch the picture." } }

@@ -15,7 +15,7 @@ use crate::{
     platform::{media::reduced_motion, page},
     run::{
         model::{at_cursor::AtCursor, panel::Details, run::Run},
-        store::{Action, Dispatch, Playback, Rules, State},
+        store::{Action, Dispatch, Edit, Move, Playback, Rules, State, Transport, ViewChange},
     },
     widgets::{
         conclusion::{Conclusion, Offer},
@@ -108,7 +108,7 @@ fn use_exclusive_playback(root: &NodeRef, playing: bool, dispatch: &Dispatch) {
             && let Some((other, other_dispatch)) = ACTIVE.replace(Some((root.clone(), dispatch)))
             && other != root
         {
-            other_dispatch.dispatch(Action::Pause);
+            other_dispatch.dispatch(Action::Transport(Transport::Pause));
         }
     });
 }
@@ -228,13 +228,15 @@ fn controls(state: &State, first: &Scenario, props: &PlayerProps, dispatch: &Dis
     };
 
     let is_open = state.details().diagram;
-    let toggle = Action::ShowPanel(Details { diagram: !is_open, ..Details::default() }.number());
+    let toggle = Action::View(ViewChange::ShowPanel(
+        Details { diagram: !is_open, ..Details::default() }.number(),
+    ));
     let changed = run.scenario() != first;
     let again = {
         let (dispatch, first) = (dispatch.clone(), first.clone());
         Callback::from(move |_: MouseEvent| {
             let link = Link::new(first.clone()).into();
-            dispatch.dispatch(Action::Open { link, play: false });
+            dispatch.dispatch(Edit::Open { link, play: false });
         })
     };
 
@@ -248,9 +250,9 @@ fn controls(state: &State, first: &Scenario, props: &PlayerProps, dispatch: &Dis
             </div>
             <div class="player-row">
                 { stepper(format!("step {cursor} of {}", run.end()), (*cursor == 0, *cursor == run.end()), dispatch) }
-                <button type="button" disabled={*cursor == run.end()} onclick={act(Action::Seek(run.end()))}>{ "Skip to end" }</button>
+                <button type="button" disabled={*cursor == run.end()} onclick={act(Action::Move(Move::Seek(run.end())))}>{ "Skip to end" }</button>
                 <IconButton icon={Icon::Undo} name="Undo" hint="Ctrl+Z"
-                    disabled={!state.history.can_undo()} onclick={act(Action::Undo)} />
+                    disabled={!state.history.can_undo()} onclick={act(Action::Edit(Edit::Undo))} />
                 if changed {
                     <button type="button" onclick={again}>{ "Start again" }</button>
                 }

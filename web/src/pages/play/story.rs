@@ -9,7 +9,7 @@ use crate::{
     routes,
     run::{
         model::{headline, run::Run, system::Family},
-        store::{Action, Dispatch, State},
+        store::{Dispatch, Move, State},
     },
     widgets::{
         challenges::ChallengesProps,
@@ -115,7 +115,7 @@ fn Beats(BeatsProps { run, told, dispatch }: &BeatsProps) -> Html {
     let first = told.saturating_sub(MAX_BEATS);
     let item = |beat: &Beat| {
         let words = Some(beat.description()).filter(|words| !words.is_empty());
-        let onclick = dispatch.on_click(Action::Seek(run.timeline.stop_of(beat))).reform(|event| {
+        let onclick = dispatch.on_click(Move::Seek(run.timeline.stop_of(beat))).reform(|event| {
             show_picture();
             event
         });

@@ -7,7 +7,7 @@ use crate::{
     platform::{focus, pending_effects},
     run::{
         model::panel::Column,
-        store::{Action, Dispatch},
+        store::{Dispatch, ViewChange},
     },
     widgets::controls::tab_keys::neighbour,
 };
@@ -29,7 +29,7 @@ pub(super) fn Tabs(TabsProps { chosen, has_rules, dispatch }: &TabsProps) -> Htm
 
     let dispatch = dispatch.clone();
     let show = Callback::from(move |column: Column| {
-        dispatch.dispatch(Action::ShowPanel(column.details().number()));
+        dispatch.dispatch(ViewChange::ShowPanel(column.details().number()));
 
         // On a phone, the answers would appear below the edge of the screen.
         if column == Column::Safety {

@@ -12,7 +12,7 @@ use crate::{
     run::{
         model::system::{Change, Family, Variants},
         opening::{self, Opening},
-        store::{Action, Acts, State},
+        store::{Action, Acts, Edit, State, ViewChange},
     },
     widgets::menu::tests::random_actions::{Random, check_run, kinds, logged, walks},
 };
@@ -38,14 +38,14 @@ fn action(state: &State, random: &mut Random) -> Option<Action> {
             let choices: Vec<_> = sheet.lines().flat_map(|line| line.choices.clone()).collect();
             Action::choose_rule(&random.pick(&choices)?)
         }
-        7 => Action::Open { link: link(random).into(), play: false },
-        8 => Action::Detour { link: link(random).into(), play: true, twins: None },
+        7 => Action::Edit(Edit::Open { link: link(random).into(), play: false }),
+        8 => Action::Edit(Edit::Detour { link: link(random).into(), play: true, twins: None }),
         9 => random.one([
-            Action::Return,
-            Action::Switch(0),
-            Action::Go(Screen::Present),
-            Action::Go(Screen::Play),
-            Action::Count(Convention::GrayLamport),
+            Action::Edit(Edit::Return),
+            Action::Edit(Edit::Switch(0)),
+            Action::View(ViewChange::Go(Screen::Present)),
+            Action::View(ViewChange::Go(Screen::Play)),
+            Action::View(ViewChange::Count(Convention::GrayLamport)),
         ]),
         _ => random.player_action(state),
     })

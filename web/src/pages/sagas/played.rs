@@ -18,7 +18,7 @@ use crate::{
     platform::media::reduced_motion,
     run::{
         model::{markers::MarkerKind, run::Run as Simulated},
-        store::{Action as RunAction, State as RunState},
+        store::{Action as RunAction, Move as CursorMove, State as RunState, Transport},
     },
 };
 
@@ -186,9 +186,9 @@ impl Played {
     /// Plays the run from its start, or shows its violation or end.
     pub(super) fn start(&mut self, is_animated: bool) {
         if is_animated && !reduced_motion() {
-            self.apply(RunAction::Play);
+            self.apply(RunAction::Transport(Transport::Play));
         } else {
-            self.apply(RunAction::Seek(shown_at(&self.state.run)));
+            self.apply(RunAction::Move(CursorMove::Seek(shown_at(&self.state.run))));
         }
     }
 

@@ -17,7 +17,7 @@ use crate::{
     },
     run::{
         model::at_cursor::AtCursor,
-        store::{Action as RunAction, Dispatch},
+        store::{Action as RunAction, Dispatch, ViewChange},
     },
     widgets::controls::saving,
 };
@@ -49,7 +49,7 @@ pub(super) fn steps(
 fn downloads(name: &str, send: &Callback<Command>) -> Html {
     let send = send.clone();
     let dispatch = Dispatch::Pane(Callback::from(move |action| {
-        if let RunAction::Say(message) | RunAction::Complain(message) = action {
+        if let RunAction::View(ViewChange::Say(message) | ViewChange::Complain(message)) = action {
             send.emit(Command::Say(message));
         }
     }));

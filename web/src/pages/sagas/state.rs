@@ -30,7 +30,7 @@ use crate::{
     },
     platform::{runner::Owner, worker::Answer},
     routes,
-    run::store::Action as RunAction,
+    run::store::{Action as RunAction, Move, Transport},
 };
 pub(super) use action::Action;
 
@@ -235,9 +235,9 @@ impl State {
         }
 
         if let Some(played) = &mut self.played {
-            played.apply(RunAction::Pause);
+            played.apply(RunAction::Transport(Transport::Pause));
             if pane == Pane::Run {
-                played.apply(RunAction::Seek(0));
+                played.apply(RunAction::Move(Move::Seek(0)));
                 played.start(true);
             }
         }

@@ -15,7 +15,7 @@ use yew::Reducible;
 use super::*;
 use crate::run::{
     model::{next_actions, system::Change},
-    store::{Action, Acts, State},
+    store::{Action, Acts, Edit, Move, State, ViewChange},
 };
 
 fn all() -> impl Iterator<Item = &'static Challenge> {
@@ -51,17 +51,19 @@ impl User {
     }
 
     fn opens(self, scenario: Scenario) -> Self {
-        self.does(Action::Open { link: Box::new(Link::new(scenario)), play: false })
+        self.does(Action::Edit(Edit::Open { link: Box::new(Link::new(scenario)), play: false }))
     }
 
     /// Presses a button of the conclusion that plays a variation of the run.
     fn follows(self, scenario: Scenario) -> Self {
-        self.does(Action::OpenOwn { link: Box::new(Link::new(scenario)), play: false })
+        self.does(Action::Edit(Edit::OpenOwn { link: Box::new(Link::new(scenario)), play: false }))
     }
 
     /// Presses a button of the conclusion that injects a fault or a repair.
     fn accepts(self, cursor: u32, fault: Fault) -> Self {
-        self.does(Action::InjectAt { cursor, fault, play: false }).does(Action::Disown).ends()
+        self.does(Action::Edit(Edit::InjectAt { cursor, fault, play: false }))
+            .does(Action::View(ViewChange::Disown))
+            .ends()
     }
 
     fn accepts_repair(self) -> Self {
@@ -84,15 +86,16 @@ impl User {
     }
 
     fn reloads(self) -> Self {
-        Self(Rc::new(State::new(&self.0.link()))).does(Action::Resume(self.0.visit().into()))
+        Self(Rc::new(State::new(&self.0.link())))
+            .does(Action::Edit(Edit::Resume(self.0.visit().into())))
     }
 
     fn ends(self) -> Self {
-        self.does(Action::End)
+        self.does(Action::Move(Move::End))
     }
 
     fn steps(self, frames: usize) -> Self {
-        (0..frames).fold(self, |user, _| user.does(Action::NextPhase))
+        (0..frames).fold(self, |user, _| user.does(Action::Move(Move::NextPhase)))
     }
 
     fn id(&self, name: &str) -> ProcessId {
@@ -102,7 +105,7 @@ impl User {
 
     fn injects(self, fault: fn(ProcessId) -> Fault, name: &str) -> Self {
         let id = self.id(name);
-        self.does(Action::Intervene(fault(id)))
+        self.does(Action::Edit(Edit::Intervene(fault(id))))
     }
 
     fn crashes(self, name: &str) -> Self {
@@ -111,14 +114,14 @@ impl User {
 
     fn refuses(self, name: &str) -> Self {
         let id = self.id(name);
-        self.does(Action::SetVote(id, WorkOutcome::Refused))
+        self.does(Action::Edit(Edit::SetVote(id, WorkOutcome::Refused)))
     }
 
     fn isolates(self, name: &str) -> Self {
         let setup = &self.0.run.trace.setup;
         let from = setup.on_host_of(self.id(name));
         let to = setup.ids().filter(|other| !from.contains(*other)).collect();
-        self.does(Action::Intervene(Fault::Cut { from, to, both_ways: true }))
+        self.does(Action::Edit(Edit::Intervene(Fault::Cut { from, to, both_ways: true })))
     }
 
     fn drops(self) -> Self {
@@ -129,13 +132,13 @@ impl User {
     fn disturbs(self, fault: fn(MessageRef) -> Fault) -> Self {
         let messages = &self.0.run.trace.messages;
         let message = messages.iter().rfind(|it| it.sent_in < self.0.cursor).unwrap().named();
-        self.does(Action::Intervene(fault(message)))
+        self.does(Action::Edit(Edit::Intervene(fault(message))))
     }
 
     fn runs_next(self, name: &str) -> Self {
         let turns = Turns::of(&self.0.run.trace).unwrap();
         let turn = Box::new(turns.given_to(self.id(name), self.0.cursor).unwrap());
-        self.does(Action::TakeTurn { turn, play: false })
+        self.does(Action::Edit(Edit::TakeTurn { turn, play: false }))
     }
 
     fn attempt(&self, id: &str) -> Attempt {
@@ -271,14 +274,16 @@ fn a_goal_that_the_opened_run_reaches_does_not_count() {
     assert_eq!(user.attempt("2pc/block"), Attempt::Open);
 
     // This run is blocked only until its restart.
-    let user = User::at_example("2pc-coordinator-recovers").does(Action::Remove(1)).ends();
+    let user =
+        User::at_example("2pc-coordinator-recovers").does(Action::Edit(Edit::Remove(1))).ends();
     assert!(user.0.run.goes_wrong());
     assert_eq!(user.attempt("2pc/block"), Attempt::Open);
 }
 
 #[test]
 fn the_history_keeps_own_runs_and_opened_runs_apart() {
-    let revisited = |user: User| user.does(Action::Undo).does(Action::Redo).ends();
+    let revisited =
+        |user: User| user.does(Action::Edit(Edit::Undo)).does(Action::Edit(Edit::Redo)).ends();
 
     let own = User::at_example("2pc-commit").refuses("p2");
     assert_eq!(revisited(own).attempt("2pc/abort"), Attempt::Solved);
@@ -325,7 +330,8 @@ fn another_initiator_counts_and_another_variant_says_why_it_does_not() {
 
 #[test]
 fn a_changed_rule_earns_a_challenge_or_has_a_reason() {
-    let crashed = User::at_example("2pc-commit").refuses("p2").does(Action::Home).steps(2);
+    let crashed =
+        User::at_example("2pc-commit").refuses("p2").does(Action::Move(Move::Home)).steps(2);
     let user = crashed.crashes("C").ends().chooses_rule("Commit alone").ends();
     assert_eq!(user.attempt("2pc/disagree"), Attempt::ChangedRule);
 
@@ -339,7 +345,8 @@ fn a_changed_rule_earns_a_challenge_or_has_a_reason() {
 #[test]
 fn a_crash_from_the_map_is_the_users_own() {
     let link = Box::new(Link::new(entry("2pc-coordinator-crash").unwrap().scenario()));
-    let user = User::at_example("2pc-commit").does(Action::OpenOwn { link, play: false });
+    let user =
+        User::at_example("2pc-commit").does(Action::Edit(Edit::OpenOwn { link, play: false }));
     assert_eq!(user.ends().attempt("2pc/block"), Attempt::Solved);
 }
 
@@ -356,7 +363,7 @@ fn a_suggested_fault_solves_nothing_here_or_in_another_protocol() {
     let paxos = Fix::of(&crashed().0.run.trace).unwrap().scenario().clone();
     assert_eq!(crashed().follows(paxos).ends().attempt("paxos-commit/take-over"), Attempt::Open);
 
-    let by_hand = crashed().does(Action::Undo).ends().crashes("C").ends();
+    let by_hand = crashed().does(Action::Edit(Edit::Undo)).ends().crashes("C").ends();
     assert_eq!(by_hand.attempt("2pc/block"), Attempt::Solved);
 }
 
@@ -469,10 +476,10 @@ fn both_placements_solve_a_challenge_but_a_model_limit_does_not() {
 
 #[test]
 fn a_reload_changes_nothing_about_whose_fault_it_was() {
-    let crashed = || User::at_example("2pc-commit").does(Action::Seek(19)).crashes("C");
+    let crashed = || User::at_example("2pc-commit").does(Action::Move(Move::Seek(19))).crashes("C");
     assert_eq!(crashed().reloads().reloads().ends().attempt("2pc/block"), Attempt::Solved);
 
-    let suggested = crashed().does(Action::Disown);
+    let suggested = crashed().does(Action::View(ViewChange::Disown));
     assert_eq!(suggested.reloads().ends().attempt("2pc/block"), Attempt::Open);
 }
 

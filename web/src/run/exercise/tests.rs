@@ -8,7 +8,7 @@ use yew::Reducible;
 use super::*;
 use crate::run::{
     model::{at_cursor::AtCursor, caption::Caption},
-    store::{Action, Rules, State},
+    store::{Action, Edit, Move, Rules, State},
 };
 
 /// Returns each `break` block of the lessons, named as in `saga#break-1`.
@@ -40,14 +40,15 @@ fn opened(task: &Break) -> Rc<State> {
 /// Returns `state`, and the state after each press of the arrow.
 fn stops(state: Rc<State>) -> impl Iterator<Item = Rc<State>> {
     std::iter::successors(Some(state), |state| {
-        (state.cursor < state.run.end()).then(|| state.clone().reduce(Action::NextPhase))
+        (state.cursor < state.run.end())
+            .then(|| state.clone().reduce(Action::Move(Move::NextPhase)))
     })
 }
 
 /// Returns the result of injecting `fault` at each stop from `state` on, where it has an effect.
 fn attempts(state: Rc<State>, fault: Fault) -> impl Iterator<Item = Rc<State>> {
     stops(state).filter_map(move |before| {
-        let after = before.clone().reduce(Action::Intervene(fault));
+        let after = before.clone().reduce(Action::Edit(Edit::Intervene(fault)));
         (after.run != before.run).then_some(after)
     })
 }
@@ -92,9 +93,9 @@ fn only_an_exercise_that_needs_more_stops_gets_them() {
 #[test]
 fn added_stops_survive_a_fault_and_its_undoing() {
     let start = opened(&exercise("choreography#break-1"));
-    let crashed = start.clone().reduce(Action::Intervene(Fault::Crash(ProcessId(0))));
+    let crashed = start.clone().reduce(Action::Edit(Edit::Intervene(Fault::Crash(ProcessId(0)))));
     assert_ne!(crashed.run, start.run);
-    assert_eq!(crashed.reduce(Action::Undo).run.timeline, start.run.timeline);
+    assert_eq!(crashed.reduce(Action::Edit(Edit::Undo)).run.timeline, start.run.timeline);
 }
 
 #[test]

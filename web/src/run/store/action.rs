@@ -16,15 +16,24 @@ use super::{
 };
 use crate::routes::{Screen, twin::TwinPlace};
 
-/// An action on the playground's state.
+/// An action on the playground's state. Each kind has its own handler, which must cover all of it.
 #[derive(Clone, Debug)]
 pub enum Action {
-    /// Switches to a screen.
-    Go(Screen),
-    /// Enables the actions that create a new run.
-    Enable(&'static Acts),
-    /// Changes the model check settings.
-    Ask(SearchSettings),
+    /// May replace the run.
+    Edit(Edit),
+    /// Moves the cursor, and pauses.
+    Move(Move),
+    /// Starts, stops or advances playback.
+    Transport(Transport),
+    /// Changes the speed of playback.
+    Pace(Pace),
+    /// Changes what is selected or open, a setting or the notice.
+    View(ViewChange),
+}
+
+/// An action that may replace the run.
+#[derive(Clone, Debug)]
+pub enum Edit {
     /// Opens a run.
     Open {
         /// The run and its cursor.
@@ -48,18 +57,14 @@ pub enum Action {
         /// The pair that the run belongs to, if it is a twin.
         twins: Option<Rc<Twins>>,
     },
-    /// Asks for a twin of the run, which must be searched for, or ends that request.
-    AskTwin(Option<TwinPlace>),
     /// Returns from a detour to the user's run.
     Return,
     /// Follows the opening of a URL. If that has led straight back to the previous run, as Forward
     /// does after Back, *Undo* skips the round trip.
     Retrace,
-    /// Reports a failure to open a link or file, keeping the current run.
-    CannotOpen(Problem),
     /// Replaces the scenario with an edited one, listing the interventions that no longer apply.
-    Edit(Box<Scenario>, Rc<[LeftOut]>),
-    /// Like [`Self::Edit`], but opens the scenario as a new run, at its start.
+    Change(Box<Scenario>, Rc<[LeftOut]>),
+    /// Like [`Self::Change`], but opens the scenario as a new run, at its start.
     Replace(Box<Scenario>, Rc<[LeftOut]>),
     /// Replays the user's faults under another rule, and rewinds to the first difference.
     ChangeRule {
@@ -87,8 +92,6 @@ pub enum Action {
         /// Whether playback starts afterwards even if the run was paused.
         play: bool,
     },
-    /// Marks the latest fault or repair as the page's suggestion, which solves no challenge.
-    Disown,
     /// Schedules a fault for a trigger, such as before the next write.
     Plan(Trigger, Fault),
     /// Changes the vote of a participant, and rewinds to that vote if it has been cast.
@@ -112,6 +115,19 @@ pub enum Action {
     },
     /// Removes the intervention at an index.
     Remove(usize),
+    /// Undoes the last action.
+    Undo,
+    /// Redoes the last undone action.
+    Redo,
+    /// Restores the session saved by `State::visit` before a reload.
+    Resume(Rc<str>),
+    /// Switches to a branch.
+    Switch(u32),
+}
+
+/// The destination of the cursor.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Move {
     /// Goes to a cursor.
     Seek(u32),
     /// Goes to the previous event.
@@ -134,6 +150,15 @@ pub enum Action {
     Home,
     /// Goes to the end.
     End,
+    /// Goes to the beginning, as an action that can be undone.
+    Restart,
+    /// Jumps to the other end of the selected message, or else of the last step's message.
+    Follow,
+}
+
+/// An input of [`Playback`](super::Playback).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Transport {
     /// Plays; from the beginning if the cursor is at the end.
     Play,
     /// Stops playing.
@@ -143,33 +168,43 @@ pub enum Action {
     /// Resumes the playback that [`Self::Hold`] interrupted, unless a menu is open.
     Release,
     /// Toggles playback.
-    TogglePlay,
+    Toggle,
     /// Advances playback by a number of steps.
     Tick(u32),
+}
+
+/// A change of speed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Pace {
     /// Plays faster.
     Faster,
     /// Plays slower.
     Slower,
     /// Selects a speed by its index in `Speed::PERCENT`.
-    SetSpeed(u8),
-    /// Goes to the beginning, as an action that can be undone.
-    Restart,
-    /// Undoes the last action.
-    Undo,
-    /// Redoes the last undone action.
-    Redo,
-    /// Restores the session saved by `State::visit` before a reload.
-    Resume(Rc<str>),
-    /// Switches to a branch.
-    Switch(u32),
+    Set(u8),
+}
+
+/// An action that leaves the run and its cursor alone.
+#[derive(Clone, Debug)]
+pub enum ViewChange {
+    /// Switches to a screen.
+    Go(Screen),
+    /// Enables the actions that create a new run.
+    Enable(&'static Acts),
+    /// Changes the model check settings.
+    Ask(SearchSettings),
+    /// Asks for a twin of the run, which must be searched for, or ends that request.
+    AskTwin(Option<TwinPlace>),
+    /// Reports a failure to open a link or file, keeping the current run.
+    CannotOpen(Problem),
+    /// Marks the latest fault or repair as the page's suggestion, which solves no challenge.
+    Disown,
     /// Changes the selection.
     Select(Selection),
     /// Shows the causal past of a process, or hides it if `None`.
     ShowPast(Option<ProcessId>),
     /// Toggles the causal past of the selected process, or else of the one that acted last.
     TogglePast,
-    /// Jumps to the other end of the selected message, or else of the last step's message.
-    Follow,
     /// Opens an action menu.
     OpenMenu(MenuRequest),
     /// Opens the menu of a fault button.
@@ -192,4 +227,34 @@ pub enum Action {
     Complain(Rc<str>),
     /// Dismisses this temporary notice, if it is still shown.
     Forget(Rc<str>),
+}
+
+impl From<Edit> for Action {
+    fn from(action: Edit) -> Self {
+        Self::Edit(action)
+    }
+}
+
+impl From<Move> for Action {
+    fn from(action: Move) -> Self {
+        Self::Move(action)
+    }
+}
+
+impl From<Transport> for Action {
+    fn from(action: Transport) -> Self {
+        Self::Transport(action)
+    }
+}
+
+impl From<Pace> for Action {
+    fn from(action: Pace) -> Self {
+        Self::Pace(action)
+    }
+}
+
+impl From<ViewChange> for Action {
+    fn from(action: ViewChange) -> Self {
+        Self::View(action)
+    }
 }

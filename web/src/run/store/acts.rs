@@ -10,7 +10,7 @@ use coordinator_engine::{
     trace::Trace,
 };
 
-use super::{Action, State};
+use super::{Action, Edit, State, ViewChange};
 use crate::{
     routes::{Route, twin::TwinPlace},
     run::model::{
@@ -22,7 +22,7 @@ use crate::{
 /// The function table. A state without it does not link in these functions.
 pub struct Acts {
     /// Applies an action that creates a new run.
-    pub(super) apply: fn(&mut State, Action),
+    pub(super) apply: fn(&mut State, Edit),
     /// See [`State::address`].
     pub(super) address: fn(&State) -> String,
     /// See [`State::code`].
@@ -74,10 +74,12 @@ fn change(run: &Run, change: Change) -> Option<Action> {
     let Edited { draft, left_out } = changed(run, change)?;
     Some(match draft.build() {
         Ok(scenario) if matches!(change, Change::Family(_)) => {
-            Action::Replace(Box::new(scenario), left_out.into())
+            Action::Edit(Edit::Replace(Box::new(scenario), left_out.into()))
         }
-        Ok(scenario) => Action::Edit(Box::new(scenario), left_out.into()),
-        Err(invalid) => Action::Complain(format!("Cannot apply this change: {invalid}.").into()),
+        Ok(scenario) => Action::Edit(Edit::Change(Box::new(scenario), left_out.into())),
+        Err(invalid) => Action::View(ViewChange::Complain(
+            format!("Cannot apply this change: {invalid}.").into(),
+        )),
     })
 }
 

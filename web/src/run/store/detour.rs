@@ -6,7 +6,7 @@ use coordinator_engine::scenario::{Intervention, Link};
 use coordinator_explain::story::{Twin, Twins};
 use coordinator_protocols::protocol::ProcessSet;
 
-use super::{Action, State};
+use super::{Action, Edit, State};
 use crate::{
     routes::twin::TwinPlace,
     run::model::{history::History, run::Run},
@@ -33,7 +33,7 @@ impl Action {
         let twin = &twins.runs[index];
         let cursor = cursor.or_else(|| Some(twin.cursor()));
         let link = Link { cursor, ..Link::new(twin.scenario().clone()) }.into();
-        Self::Detour { link, play: false, twins: Some(twins.clone()) }
+        Edit::Detour { link, play: false, twins: Some(twins.clone()) }.into()
     }
 }
 

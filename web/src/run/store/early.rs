@@ -5,7 +5,7 @@ use std::{mem::take, rc::Rc};
 use coordinator_engine::scenario::{Fault, MAX_INTERVENTIONS};
 use coordinator_protocols::protocol::{ProcessId, WorkOutcome};
 
-use super::{Action, Acts, Notice, Selection, State};
+use super::{Action, Acts, Edit, Notice, Selection, State};
 
 const WAITING: &str = "Loading… The run waits here until your change can be applied.";
 
@@ -24,10 +24,10 @@ enum Change {
 
 impl State {
     /// Holds playback, and keeps an action for [`Self::enable`].
-    pub(super) fn postpone(&mut self, action: &Action) {
+    pub(super) fn postpone(&mut self, action: &Edit) {
         let change = match *action {
-            Action::Intervene(fault) => Change::Fault(fault),
-            Action::SetVote(process, vote) => Change::Vote(process, vote),
+            Edit::Intervene(fault) => Change::Fault(fault),
+            Edit::SetVote(process, vote) => Change::Vote(process, vote),
             _ => return,
         };
 
@@ -57,10 +57,10 @@ impl State {
             if previous.replace(cursor) != Some(cursor) {
                 self.hold(cursor);
             }
-            self.apply(match change {
-                Change::Fault(fault) => Action::Intervene(fault),
-                Change::Vote(process, vote) => Action::SetVote(process, vote),
-            });
+            self.apply(Action::Edit(match change {
+                Change::Fault(fault) => Edit::Intervene(fault),
+                Change::Vote(process, vote) => Edit::SetVote(process, vote),
+            }));
         }
 
         if let Some(request) = menu {

@@ -7,7 +7,7 @@ use coordinator_engine::{
     simulate::{Turn, continued, is_recorded},
 };
 
-use super::{Action, Notice, Playback, Selection, State, inject::GoOn, notice::without_effect};
+use super::{Edit, Notice, Playback, Selection, State, inject::GoOn, notice::without_effect};
 use crate::run::model::{panel::Panel, run::Run, system::Family};
 
 impl State {
@@ -15,7 +15,7 @@ impl State {
     pub(crate) const NOT_RECORDED: &str = "A recording does not cover that change. To play it, open the recorded run in the Lab and choose “Edit a copy”.";
 
     /// Like [`Self::act`], but refuses a run that would be cut off where its recording ends.
-    pub(super) fn act_if_recorded(&mut self, action: Action) {
+    pub(super) fn act_if_recorded(&mut self, action: Edit) {
         let before = self.clone();
         self.act(action);
         if !Rc::ptr_eq(&self.run, &before.run) && !is_recorded(self.run.scenario()) {
@@ -25,50 +25,49 @@ impl State {
     }
 
     /// Applies an action that creates a new run.
-    pub(super) fn act(&mut self, action: Action) {
+    pub(super) fn act(&mut self, action: Edit) {
         let (branch, protocol) = (self.history.current(), self.run.scenario().protocol);
-        let is_revisit = matches!(action, Action::Undo | Action::Redo | Action::Switch(_));
+        let is_revisit = matches!(action, Edit::Undo | Edit::Redo | Edit::Switch(_));
 
         match action {
-            Action::Open { link, play } => {
+            Edit::Open { link, play } => {
                 self.open(&link, play);
                 // The reader of a link sees the same counts as its sender.
                 self.view.convention = link.view.convention;
             }
-            Action::OpenOwn { link, play } => self.open(&link, play),
-            Action::Retrace => Rc::make_mut(&mut self.history).retrace(self.run.scenario()),
-            Action::Detour { link, play, twins } => self.begin_detour(&link, play, twins),
-            Action::Return => self.end_detour(),
-            Action::Edit(scenario, left_out) => self.change_settings(&scenario, &left_out),
-            Action::Replace(scenario, left_out) => self.replace(&scenario, &left_out),
-            Action::ChangeRule { choice, is_removal, tells_verdict } => {
+            Edit::OpenOwn { link, play } => self.open(&link, play),
+            Edit::Retrace => Rc::make_mut(&mut self.history).retrace(self.run.scenario()),
+            Edit::Detour { link, play, twins } => self.begin_detour(&link, play, twins),
+            Edit::Return => self.end_detour(),
+            Edit::Change(scenario, left_out) => self.change_settings(&scenario, &left_out),
+            Edit::Replace(scenario, left_out) => self.replace(&scenario, &left_out),
+            Edit::ChangeRule { choice, is_removal, tells_verdict } => {
                 self.choose(GoOn::IfPlaying, |state| {
                     state.change_rule(&choice, is_removal, tells_verdict)
                 });
             }
-            Action::Continue { play } => self.lengthen(play),
-            Action::Intervene(fault) => {
+            Edit::Continue { play } => self.lengthen(play),
+            Edit::Intervene(fault) => {
                 self.choose(GoOn::IfPlaying, |state| state.inject_now(fault));
             }
-            Action::InjectAt { cursor, fault, play } => {
+            Edit::InjectAt { cursor, fault, play } => {
                 let go_on = if play { GoOn::Always } else { GoOn::IfPlaying };
                 self.choose(go_on, |state| state.inject_at(cursor, fault));
             }
-            Action::Plan(trigger, fault) => {
+            Edit::Plan(trigger, fault) => {
                 self.choose(GoOn::IfPlaying, |state| state.plan(trigger, fault));
             }
-            Action::SetVote(process, vote) => {
+            Edit::SetVote(process, vote) => {
                 self.choose(GoOn::IfPlaying, |state| state.set_vote(process, vote));
             }
-            Action::TakeTurn { turn, play } => self.take_turn(&turn, play),
-            Action::Shrunk { of, to, words } => self.shrunk(&of, &to, words),
-            Action::Remove(place) => self.remove(place),
-            Action::Undo if self.detour.is_some() => self.end_detour(),
-            Action::Undo => self.undo(),
-            Action::Redo => self.redo(),
-            Action::Switch(branch) => self.switch(branch),
-            Action::Resume(text) => self.resume(&text),
-            other => debug_assert!(false, "{other:?} makes no run"),
+            Edit::TakeTurn { turn, play } => self.take_turn(&turn, play),
+            Edit::Shrunk { of, to, words } => self.shrunk(&of, &to, words),
+            Edit::Remove(place) => self.remove(place),
+            Edit::Undo if self.detour.is_some() => self.end_detour(),
+            Edit::Undo => self.undo(),
+            Edit::Redo => self.redo(),
+            Edit::Switch(branch) => self.switch(branch),
+            Edit::Resume(text) => self.resume(&text),
         }
 
         // A convention stays with its run and that run's edits.

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use coordinator_engine::{fault::Nature, scenario::Link};
 
-use super::kind::Origin;
+use super::Edit;
 use crate::{routes, run::model::run::Run};
 
 /// The maximum number of runs. The first one and the latest ones are kept.
@@ -54,18 +54,40 @@ impl Lineage {
         }
     }
 
-    /// Records the step from one run to another. Opening a run forgets nothing, so that the user's
-    /// own run is still theirs after a look at another.
-    pub(super) fn record(&mut self, origin: Origin, old: &Rc<Run>, new: &Rc<Run>) {
-        match origin {
-            Origin::Changed if old != new => {
-                self.0.truncate(self.before(old).len());
-                self.0.extend([old.clone(), new.clone()]);
-                if self.0.len() > MAX_RUNS {
-                    self.0.remove(1);
-                }
-            }
-            Origin::Opened | Origin::Changed | Origin::Revisited => {}
+    /// Records that the user has made one run from another.
+    pub(super) fn record(&mut self, old: &Rc<Run>, new: &Rc<Run>) {
+        self.0.truncate(self.before(old).len());
+        self.0.extend([old.clone(), new.clone()]);
+        if self.0.len() > MAX_RUNS {
+            self.0.remove(1);
+        }
+    }
+}
+
+impl Edit {
+    /// Returns whether the user changes the current run, rather than opens another or returns to one.
+    pub(super) const fn changes_run(&self) -> bool {
+        match self {
+            Self::Change(..)
+            | Self::Replace(..)
+            | Self::ChangeRule { .. }
+            | Self::OpenOwn { .. }
+            | Self::Continue { .. }
+            | Self::Intervene(_)
+            | Self::InjectAt { .. }
+            | Self::Plan(..)
+            | Self::SetVote(..)
+            | Self::TakeTurn { .. }
+            | Self::Shrunk { .. }
+            | Self::Remove(_) => true,
+            Self::Undo
+            | Self::Redo
+            | Self::Retrace
+            | Self::Switch(_)
+            | Self::Resume(_)
+            | Self::Open { .. }
+            | Self::Detour { .. }
+            | Self::Return => false,
         }
     }
 }

@@ -6,7 +6,7 @@ use coordinator_engine::event::Event;
 use coordinator_protocols::protocol::ProcessId;
 use yew::Reducible;
 
-use super::{Action, FaultButton, Kind, MenuRequest, Notice, Selection, State, kind::Origin};
+use super::{Action, Edit, FaultButton, MenuRequest, Notice, Selection, State, ViewChange};
 use crate::routes::Screen;
 
 impl Reducible for State {
@@ -27,54 +27,53 @@ impl Reducible for State {
 
 impl State {
     pub(super) fn apply(&mut self, action: Action) {
-        match action.kind() {
-            Kind::Run(origin) => self.make_run(origin, action),
-            Kind::Move(destination) => self.move_to(destination),
-            Kind::Transport(input) => self.transport(input),
-            Kind::Pace(pace) => self.speed = self.speed.changed(pace),
-            Kind::View => self.change_view(action),
+        match action {
+            Action::Edit(edit) => self.make_run(edit),
+            Action::Move(destination) => self.move_to(destination),
+            Action::Transport(input) => self.transport(input),
+            Action::Pace(pace) => self.speed = self.speed.changed(pace),
+            Action::View(change) => self.change_view(change),
         }
     }
 
-    fn change_view(&mut self, action: Action) {
+    fn change_view(&mut self, action: ViewChange) {
         match action {
-            Action::Go(screen) => self.switch_screen(screen),
-            Action::Enable(acts) => self.enable(acts),
-            Action::Ask(settings) => self.settings = settings,
-            Action::AskTwin(place) => self.asked_twin = place,
-            Action::CannotOpen(problem) => self.problem = Some(problem),
-            Action::Select(selection) => {
+            ViewChange::Go(screen) => self.switch_screen(screen),
+            ViewChange::Enable(acts) => self.enable(acts),
+            ViewChange::Ask(settings) => self.settings = settings,
+            ViewChange::AskTwin(place) => self.asked_twin = place,
+            ViewChange::CannotOpen(problem) => self.problem = Some(problem),
+            ViewChange::Select(selection) => {
                 self.selection = selection;
                 self.menu = None;
             }
-            Action::ShowPast(process) => self.past_of = process,
-            Action::TogglePast => self.toggle_past(),
-            Action::OpenMenu(request) => self.open_menu(None, request),
-            Action::OpenFaultMenu(button, request) => self.open_menu(Some(button), request),
-            Action::CloseMenu => self.close_menu(),
-            Action::Dismiss => self.dismiss(),
-            Action::Disown => self.lineage.disown(&self.run),
-            Action::Count(convention) => self.view.convention = convention,
-            Action::ShowDialog(dialog) => {
+            ViewChange::ShowPast(process) => self.past_of = process,
+            ViewChange::TogglePast => self.toggle_past(),
+            ViewChange::OpenMenu(request) => self.open_menu(None, request),
+            ViewChange::OpenFaultMenu(button, request) => self.open_menu(Some(button), request),
+            ViewChange::CloseMenu => self.close_menu(),
+            ViewChange::Dismiss => self.dismiss(),
+            ViewChange::Disown => self.lineage.disown(&self.run),
+            ViewChange::Count(convention) => self.view.convention = convention,
+            ViewChange::ShowDialog(dialog) => {
                 self.pause();
                 self.dialog = dialog;
             }
-            Action::ShowPanel(panel) => {
+            ViewChange::ShowPanel(panel) => {
                 self.view.panel = panel;
                 // The causal past is drawn in the diagram, and would keep that open.
                 if !self.details().diagram {
                     self.past_of = None;
                 }
             }
-            Action::Say(sentence) => self.say(sentence),
-            Action::OfferUndo(sentence) => {
+            ViewChange::Say(sentence) => self.say(sentence),
+            ViewChange::OfferUndo(sentence) => {
                 self.notice = Some(Notice { offers_undo: true, ..Notice::that_stays(sentence) });
             }
-            Action::Complain(sentence) => self.refuse(&sentence),
-            Action::Forget(sentence) => {
+            ViewChange::Complain(sentence) => self.refuse(&sentence),
+            ViewChange::Forget(sentence) => {
                 self.notice.take_if(|notice| notice.goes_with(&sentence));
             }
-            other => debug_assert!(false, "{other:?} changes no view"),
         }
     }
 
@@ -103,13 +102,16 @@ impl State {
         self.release();
     }
 
-    fn make_run(&mut self, origin: Origin, action: Action) {
+    fn make_run(&mut self, action: Edit) {
         let Some(acts) = self.acts else { return self.postpone(&action) };
-        let old = self.run.clone();
-        let is_detour = matches!(action, Action::Detour { .. } | Action::Return | Action::Undo);
+        let (old, is_own) = (self.run.clone(), action.changes_run());
+        let is_detour = matches!(action, Edit::Detour { .. } | Edit::Return | Edit::Undo);
 
         (acts.apply)(self, action);
-        self.lineage.record(origin, &old, &self.run);
+        // Opening a run forgets nothing, so that the user's own run is still theirs afterwards.
+        if is_own && old != self.run {
+            self.lineage.record(&old, &self.run);
+        }
 
         if !is_detour && self.run != old {
             self.detour = None;

@@ -12,7 +12,7 @@ use coordinator_explain::{
 };
 
 use super::{
-    Action, Notice, State, Trail,
+    Action, Edit, Notice, State, Trail,
     inject::Applied,
     notice::without_effect,
     trail::{chosen, has_same_mistakes, has_same_rules},
@@ -22,25 +22,29 @@ use crate::run::model::{rewind::Moment, run::Run};
 impl Action {
     /// Returns the action that makes a choice from the sheet of the current run.
     pub(crate) fn choose_rule(choice: &RuleChoice) -> Self {
-        Self::ChangeRule {
+        Self::Edit(Edit::ChangeRule {
             choice: Rc::new(choice.clone()),
             is_removal: false,
             tells_verdict: false,
-        }
+        })
     }
 
     /// Like [`Self::choose_rule`], with the verdict in a notice.
     pub(crate) fn choose_rule_with_notice(choice: &RuleChoice) -> Self {
-        Self::ChangeRule { choice: Rc::new(choice.clone()), is_removal: false, tells_verdict: true }
+        Self::Edit(Edit::ChangeRule {
+            choice: Rc::new(choice.clone()),
+            is_removal: false,
+            tells_verdict: true,
+        })
     }
 
     /// Returns the action that takes a change back.
     pub(crate) fn revert_rule(rule: &ChangedRule) -> Self {
-        Self::ChangeRule {
+        Self::Edit(Edit::ChangeRule {
             choice: Rc::new(rule.revert.clone()),
             is_removal: rule.is_mistake,
             tells_verdict: false,
-        }
+        })
     }
 }
 

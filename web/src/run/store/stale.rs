@@ -6,7 +6,7 @@
 use coordinator_engine::scenario::Fault;
 use coordinator_protocols::protocol::{ProcessId, Setup};
 
-use super::{Action, Selection, State};
+use super::{Action, Edit, Selection, State, ViewChange};
 
 impl State {
     /// Returns whether an action refers to something that the run lacks. The reducer ignores such
@@ -16,18 +16,21 @@ impl State {
     /// checked where it is used.
     pub(crate) fn is_stale(&self, action: &Action) -> bool {
         match action {
-            Action::Select(target) => !self.has_target(*target),
-            Action::OpenMenu(request) | Action::OpenFaultMenu(_, request) => {
+            Action::View(ViewChange::Select(target)) => !self.has_target(*target),
+            Action::View(ViewChange::OpenMenu(request) | ViewChange::OpenFaultMenu(_, request)) => {
                 !self.has_target(request.target)
             }
-            Action::ShowPast(Some(process)) | Action::SetVote(process, _) => {
-                !self.has_process(*process)
+            Action::View(ViewChange::ShowPast(Some(process)))
+            | Action::Edit(Edit::SetVote(process, _)) => !self.has_process(*process),
+            Action::Edit(Edit::Intervene(fault) | Edit::Plan(_, fault)) => {
+                !self.has_processes_of(fault)
             }
-            Action::Intervene(fault) | Action::Plan(_, fault) => !self.has_processes_of(fault),
-            Action::InjectAt { cursor, fault, .. } => {
+            Action::Edit(Edit::InjectAt { cursor, fault, .. }) => {
                 *cursor > self.run.end() || !self.has_processes_of(fault)
             }
-            Action::Switch(id) => self.history.branches().iter().all(|branch| branch.id != *id),
+            Action::Edit(Edit::Switch(id)) => {
+                self.history.branches().iter().all(|branch| branch.id != *id)
+            }
             _ => false,
         }
     }

@@ -11,8 +11,7 @@ use coordinator_protocols::protocol::ProcessId;
 use coordinator_worker::input::Destination;
 
 use super::{
-    Acts, Detour, FaultButton, Lineage, Playback, Rules, early::EarlyPress, kind::Pace,
-    notice::Notice,
+    Acts, Detour, FaultButton, Lineage, Pace, Playback, Rules, early::EarlyPress, notice::Notice,
 };
 use crate::{
     routes::{self, Screen, twin::TwinPlace},

@@ -14,7 +14,7 @@ use crate::{
     run::{
         challenge::{Challenge, mark_of},
         model::{labels, run::Run, search_state::Stage},
-        store::{Action, Dispatch},
+        store::{Dispatch, Edit, Move, ViewChange},
     },
     widgets::window::show_picture,
 };
@@ -132,12 +132,12 @@ fn conclude(checked: &Checked, run: &Run, on_mark: &Callback<Mark>, dispatch: &D
         let play = !reduced_motion();
         let link = Link { cursor: None, ..found };
         let replaces_run = link.scenario != *run.scenario();
-        dispatch.dispatch(Action::Open { link: Box::new(link), play });
+        dispatch.dispatch(Edit::Open { link: Box::new(link), play });
         if !play {
-            dispatch.dispatch(Action::End);
+            dispatch.dispatch(Move::End);
         }
         if replaces_run {
-            dispatch.dispatch(Action::OfferUndo("The checker’s run replaced yours.".into()));
+            dispatch.dispatch(ViewChange::OfferUndo("The checker’s run replaced yours.".into()));
         }
         show_picture();
     }

@@ -17,7 +17,7 @@ use crate::{
     routes,
     run::{
         model::{early_copy::EarlyCopy, next_actions, run::Run, system::Family},
-        store::Action,
+        store::{Action, Edit, ViewChange},
     },
     widgets::{copy_sql::CopySql, panels::rules::show_line, window::show_picture},
 };
@@ -50,12 +50,15 @@ pub(super) fn actions(
     if let Some(retry) = retry {
         // A crash would distract from the retry.
         buttons.retain(|(_, action)| {
-            !matches!(action, Action::InjectAt { fault: Fault::Crash(_), .. })
+            !matches!(action, Action::Edit(Edit::InjectAt { fault: Fault::Crash(_), .. }))
         });
         buttons.insert(0, retry::button(run, retry, !reduced_motion()));
     }
     if continued(&run.trace).is_some() {
-        buttons.insert(0, ("Continue".into(), Action::Continue { play: !reduced_motion() }));
+        buttons.insert(
+            0,
+            ("Continue".into(), Action::Edit(Edit::Continue { play: !reduced_motion() })),
+        );
     }
     if *narrow && buttons.is_empty() {
         buttons.push(fallback(run, alternatives));
@@ -98,7 +101,7 @@ fn rule_invitation(props: &ConclusionProps) -> Html {
 /// Returns the click handler of an action's button. An action that opens `fix` also remembers it.
 fn on_choice(props: &ConclusionProps, action: Action, fix: Option<&Fix>) -> Callback<MouseEvent> {
     let dispatch = props.dispatch.clone();
-    let is_opened = |fix: &&Fix| matches!(&action, Action::OpenOwn { link, .. } if link.scenario == *fix.scenario());
+    let is_opened = |fix: &&Fix| matches!(&action, Action::Edit(Edit::OpenOwn { link, .. }) if link.scenario == *fix.scenario());
     let opened_fix = fix.filter(is_opened).cloned();
 
     Callback::from(move |event: MouseEvent| {
@@ -107,8 +110,8 @@ fn on_choice(props: &ConclusionProps, action: Action, fix: Option<&Fix>) -> Call
             use_safeguard::remember(fix);
         }
         dispatch.dispatch(action.clone());
-        if matches!(action, Action::InjectAt { .. }) {
-            dispatch.dispatch(Action::Disown);
+        if matches!(action, Action::Edit(Edit::InjectAt { .. })) {
+            dispatch.dispatch(ViewChange::Disown);
         }
     })
 }
@@ -137,7 +140,7 @@ pub(super) fn link_to(run: &Run, fix: &Fix) -> Html {
 
 /// Returns the action that opens a variation of the run. The user's faults remain their own in it.
 pub(super) fn open(scenario: Scenario) -> Action {
-    Action::OpenOwn { link: Link::new(scenario).into(), play: !reduced_motion() }
+    Action::Edit(Edit::OpenOwn { link: Link::new(scenario).into(), play: !reduced_motion() })
 }
 
 fn replay(run: &Run) -> Action {
@@ -145,7 +148,7 @@ fn replay(run: &Run) -> Action {
 }
 
 fn inject(cursor: u32, fault: Fault) -> Action {
-    Action::InjectAt { cursor, fault, play: !reduced_motion() }
+    Action::Edit(Edit::InjectAt { cursor, fault, play: !reduced_motion() })
 }
 
 fn repairs(run: &Run) -> Vec<(String, Action)> {

@@ -7,7 +7,10 @@ use coordinator_engine::{analysis::history::History, scenario::Link};
 use coordinator_explain::story::{Ending, Retry};
 use coordinator_protocols::protocol::Level;
 
-use crate::run::{model::run::Run, store::Action};
+use crate::run::{
+    model::run::Run,
+    store::{Action, Edit},
+};
 
 /// Returns the label and the action of the button that opens a retry at its first statement.
 pub(super) fn button(run: &Run, retry: &Retry, play: bool) -> (String, Action) {
@@ -18,7 +21,7 @@ pub(super) fn button(run: &Run, retry: &Retry, play: bool) -> (String, Action) {
     };
 
     let link = Link { cursor: Some(retry.cursor()), ..Link::new(retry.scenario().clone()) };
-    (label, Action::OpenOwn { link: link.into(), play })
+    (label, Action::Edit(Edit::OpenOwn { link: link.into(), play }))
 }
 
 /// Returns whether some transactions of a run have aborted, but each of them has committed on its

@@ -7,7 +7,7 @@ use super::branches::{BranchesProps, POPOVER};
 use crate::run::{
     diagram::{Size, thumbnail::thumbnail},
     model::{branches::BranchName, history::Branch},
-    store::Action,
+    store::Edit,
 };
 
 /// The styles, bundled with this code to keep them out of the first load.
@@ -25,7 +25,7 @@ pub(crate) fn branch_list(props: &BranchesProps) -> Html {
         let scenario = if current { run.scenario() } else { &branch.scenario };
         let onclick = {
             let (dispatch, id) = (dispatch.clone(), branch.id);
-            Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Switch(id)))
+            Callback::from(move |_: MouseEvent| dispatch.dispatch(Edit::Switch(id)))
         };
 
         html! {

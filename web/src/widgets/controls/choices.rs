@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use crate::run::{
     model::{labels, run::Run},
-    store::{Action, Dispatch},
+    store::{Action, Dispatch, Edit},
 };
 
 /// A validation error.
@@ -70,7 +70,7 @@ impl Choices {
         let onchange = Callback::from(move |change: Change| {
             let built = change.edited.and_then(|Edited { draft, left_out }| {
                 let scenario = draft.build().map_err(|error| error.to_string())?;
-                Ok(Action::Edit(Box::new(scenario), left_out.into()))
+                Ok(Action::Edit(Edit::Change(Box::new(scenario), left_out.into())))
             });
             match built {
                 Ok(action) => {

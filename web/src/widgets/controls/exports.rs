@@ -10,7 +10,7 @@ use crate::{
     routes::{Screen, theme::Theme},
     run::{
         model::run::Run,
-        store::{Action, Dispatch},
+        store::{Dispatch, ViewChange},
     },
     widgets::lazy::{Lazy, lazy},
 };
@@ -91,7 +91,7 @@ pub(crate) fn present(dispatch: &Dispatch) -> Callback<MouseEvent> {
     Callback::from(move |_| {
         // Browsers allow full screen only in response to a user gesture.
         fullscreen::enter();
-        dispatch.dispatch(Action::Go(Screen::Present));
+        dispatch.dispatch(ViewChange::Go(Screen::Present));
     })
 }
 

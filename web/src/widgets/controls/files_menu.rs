@@ -14,7 +14,7 @@ use crate::{
     hooks::use_keys::HELP_DIALOG,
     platform::{dialog, worker::WorkerHandle},
     routes::{SEARCH_PAGE, compare::many_runs, comparison, theme::Theme},
-    run::store::{Action, Dispatch},
+    run::store::{Dispatch, Edit},
     widgets::design_link::DesignLink,
 };
 
@@ -40,7 +40,7 @@ pub(crate) fn FilesMenu(props: &ExportsProps) -> Html {
                 if *branched {
                     <li><button type="button" popovertarget={branches::POPOVER}>{ "Branches" }</button></li>
                 }
-                <li><button type="button" onclick={dispatch.on_click(Action::Redo)}>{ "Redo" }</button></li>
+                <li><button type="button" onclick={dispatch.on_click(Edit::Redo)}>{ "Redo" }</button></li>
             </ul>
             <ul>
                 if run.capabilities().can_compare().is_err() {

@@ -17,7 +17,7 @@ use crate::{
     routes,
     run::{
         opening,
-        store::{Action, Dispatch, Problem},
+        store::{Action, Dispatch, Edit, Problem, ViewChange},
     },
 };
 
@@ -70,17 +70,17 @@ fn open_link(link: &str, dispatch: &Dispatch) {
     let text = link.to_owned();
     chunks::with_code_for(link, move || {
         let action = opening::action(&text, false);
-        let is_opened = matches!(action, Action::Open { .. });
+        let is_opened = matches!(action, Action::Edit(Edit::Open { .. }));
         dispatch.dispatch(action);
         if is_opened {
-            dispatch.dispatch(Action::AskTwin(opening::route(&text).twin()));
+            dispatch.dispatch(ViewChange::AskTwin(opening::route(&text).twin()));
         }
     });
 }
 
 fn refusal(received: String, place: &str, why: &str, destination: Option<Destination>) -> Action {
     let why = format!("{place}: {why}");
-    Action::CannotOpen(Problem { received, why, suggestion: None, destination })
+    Action::View(ViewChange::CannotOpen(Problem { received, why, suggestion: None, destination }))
 }
 
 /// Returns whether an event targets a text field.
@@ -104,7 +104,7 @@ fn open_transfer(transfer: &DataTransfer, how: &str, dispatch: &Dispatch, worker
         open_text(String::new(), text.to_owned(), format!("In the {how} text"), dispatch, worker);
     } else {
         let words = format!("The {how} text is neither a link to a run nor a run in JSON format.");
-        dispatch.dispatch(Action::Complain(words.into()));
+        dispatch.dispatch(ViewChange::Complain(words.into()));
     }
 }
 

@@ -13,7 +13,7 @@ use crate::{
     hooks::use_directory::{use_directory, use_first_result},
     platform::{dialog, focus, media::reduced_motion},
     routes,
-    run::store::{Action, Dispatch},
+    run::store::{Dispatch, Edit},
 };
 use featured::featured;
 use recent::YourRuns;
@@ -164,7 +164,7 @@ fn item(entry: &'static Entry, about: &'static str, props: &LibraryProps) -> Htm
     let dispatch = props.dispatch.clone();
     let view = View { panel: props.view.panel, ..View::default() };
     let onclick = Callback::from(move |_: MouseEvent| {
-        dispatch.dispatch(Action::Open {
+        dispatch.dispatch(Edit::Open {
             link: Box::new(Link { view, ..Link::new(entry.scenario()) }),
             play: !reduced_motion(),
         });

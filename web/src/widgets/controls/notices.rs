@@ -8,7 +8,7 @@ use super::icon::{Icon, IconButton, icon};
 use crate::{
     run::{
         model::labels,
-        store::{Action, Dispatch, Problem},
+        store::{Dispatch, Edit, Problem, ViewChange},
     },
     widgets::elsewhere,
 };
@@ -20,14 +20,14 @@ const MAX_QUOTED: usize = 600;
 pub(crate) fn problem_panel(problem: &Problem, dispatch: &Dispatch) -> Html {
     let open = problem.suggestion.and_then(entry).map(|entry| {
         let link = Box::new(Link::new(entry.scenario()));
-        let onclick = dispatch.on_click(Action::Open { link, play: false });
+        let onclick = dispatch.on_click(Edit::Open { link, play: false });
         html! {
             <button type="button" class="primary" {onclick}>{ format!("Open {}", entry.id) }</button>
         }
     });
     let elsewhere = |destination| {
         let dispatch = dispatch.clone();
-        let complain = move |why: &str| dispatch.dispatch(Action::Complain(why.into()));
+        let complain = move |why: &str| dispatch.dispatch(ViewChange::Complain(why.into()));
         elsewhere::button(destination, "", &problem.received, Callback::from(complain))
     };
     let open = open.or_else(|| problem.destination.map(elsewhere));
@@ -35,7 +35,7 @@ pub(crate) fn problem_panel(problem: &Problem, dispatch: &Dispatch) -> Html {
 
     let received: String = problem.received.chars().take(MAX_QUOTED).collect();
     let length = problem.received.chars().count();
-    let dismiss = dispatch.on_click(Action::Dismiss);
+    let dismiss = dispatch.on_click(ViewChange::Dismiss);
 
     html! {
         <section class="problem" role="alert" aria-labelledby="problem-title">
@@ -79,7 +79,7 @@ pub(crate) fn notice(message: &str, dispatch: &Dispatch) -> Html {
 
 /// Like [`notice`], with a link after the message.
 pub(crate) fn notice_with(message: &str, link: Html, dispatch: &Dispatch) -> Html {
-    let dismiss = dispatch.on_click(Action::Dismiss);
+    let dismiss = dispatch.on_click(ViewChange::Dismiss);
     html! {
         <div class="notice">
             <p>{ quoting(message) }</p>

@@ -10,7 +10,7 @@ use crate::{
     platform::media::reduced_motion,
     run::{
         model::run::Run,
-        store::{Action, Dispatch},
+        store::{Dispatch, Edit},
     },
 };
 
@@ -42,8 +42,7 @@ pub(crate) fn RunNext(RunNextProps { run, cursor, dispatch }: &RunNextProps) -> 
             if let Some(turns) = &*turns
                 && let Some(turn) = turns.given_to(client, cursor)
             {
-                dispatch
-                    .dispatch(Action::TakeTurn { turn: Box::new(turn), play: !reduced_motion() });
+                dispatch.dispatch(Edit::TakeTurn { turn: Box::new(turn), play: !reduced_motion() });
             }
         };
 

@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use crate::{
     platform::files,
-    run::store::{Action, Dispatch},
+    run::store::{Action, Dispatch, ViewChange},
     widgets::picture,
 };
 
@@ -42,10 +42,12 @@ pub(crate) fn pixels(file: String, dispatch: &Dispatch) -> Callback<Result<Strin
 /// Returns the action that reports the result of a download.
 fn told(file: &str, saved: Result<bool, String>) -> Action {
     match saved {
-        Ok(true) => Action::Say(format!("Saved {file}.").into()),
-        Ok(false) => Action::Complain(
+        Ok(true) => Action::View(ViewChange::Say(format!("Saved {file}.").into())),
+        Ok(false) => Action::View(ViewChange::Complain(
             format!("The browser could not save {file}. Check that downloads are allowed.").into(),
-        ),
-        Err(why) => Action::Complain(format!("Could not save {file}: {why}.").into()),
+        )),
+        Err(why) => {
+            Action::View(ViewChange::Complain(format!("Could not save {file}: {why}.").into()))
+        }
     }
 }

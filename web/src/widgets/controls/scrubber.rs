@@ -16,7 +16,7 @@ use crate::{
             run::Run,
             track::{LENGTH, OUTLINE_FONT, Titles, Track, percent, text_width},
         },
-        store::{Action, Dispatch},
+        store::{Action, Dispatch, Move},
     },
     widgets::counters::tally::sent_in,
 };
@@ -66,7 +66,7 @@ pub(crate) fn Scrubber(props: &ScrubberProps) -> Html {
     let seek = dispatch.clone();
     let oninput = move |event: InputEvent| {
         if let Ok(cursor) = event.target_unchecked_into::<HtmlInputElement>().value().parse() {
-            seek.dispatch(Action::Seek(cursor));
+            seek.dispatch(Action::Move(Move::Seek(cursor)));
         }
     };
 
@@ -84,7 +84,7 @@ pub(crate) fn Scrubber(props: &ScrubberProps) -> Html {
                     _ = bar.set_pointer_capture(event.pointer_id());
                 }
                 let stop = run.beat_at(step).map_or(step, |beat| run.timeline.stop_of(beat));
-                dispatch.dispatch(Action::Seek(stop));
+                dispatch.dispatch(Move::Seek(stop));
             } else if event.buttons() != 1 {
                 pressed_at.take();
             } else if pressed_at
@@ -93,7 +93,7 @@ pub(crate) fn Scrubber(props: &ScrubberProps) -> Html {
             {
                 // No position is near this one, so every further move counts as a drag.
                 pressed_at.replace(Some(i32::MIN));
-                dispatch.dispatch(Action::Seek(step));
+                dispatch.dispatch(Move::Seek(step));
             }
         })
     };

@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use crate::run::store::{Action, Dispatch};
+use crate::run::store::{Dispatch, Move};
 
 /// A piece of a sentence.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,7 +18,7 @@ pub(crate) fn with_steps(sentence: &str, dispatch: &Dispatch) -> Html {
         Piece::Words(words) => html! { words },
         Piece::Step(words, step) => {
             let dispatch = dispatch.clone();
-            let onclick = Callback::from(move |_| dispatch.dispatch(Action::Seek(step)));
+            let onclick = Callback::from(move |_| dispatch.dispatch(Move::Seek(step)));
             html! { <button type="button" class="plain" {onclick}>{ words }</button> }
         }
     };

@@ -14,7 +14,7 @@ use super::{
 use crate::{
     platform::{dialog, worker::WorkerHandle},
     routes::{Screen, theme::Theme},
-    run::store::{Action, Dialog, Dispatch, State},
+    run::store::{Dialog, Dispatch, Edit, State, ViewChange},
     widgets::lazy::{Lazy, lazy},
 };
 
@@ -36,14 +36,14 @@ pub(crate) fn top_bar(
             <nav class="tools" aria-label="Tools">
                 if state.history.can_undo() || state.history.can_redo() {
                     <IconButton icon={Icon::Undo} name="Undo" hint="Ctrl+Z"
-                        disabled={!state.history.can_undo()} onclick={dispatch.on_click(Action::Undo)} />
+                        disabled={!state.history.can_undo()} onclick={dispatch.on_click(Edit::Undo)} />
                     <IconButton icon={Icon::Redo} name="Redo" hint="Shift+Ctrl+Z" class="wide-only"
-                        disabled={!state.history.can_redo()} onclick={dispatch.on_click(Action::Redo)} />
+                        disabled={!state.history.can_redo()} onclick={dispatch.on_click(Edit::Redo)} />
                 }
                 if state.history.branches().len() > 1 {
                     { branches(state, &dispatch) }
                 }
-                { share_button(dispatch.on_click(Action::ShowDialog(Some(Dialog::Share)))) }
+                { share_button(dispatch.on_click(ViewChange::ShowDialog(Some(Dialog::Share)))) }
                 <Exports
                     run={state.run.clone()}
                     branched={state.history.branches().len() > 1}
@@ -103,7 +103,7 @@ pub(crate) fn link_to_screen(
         if !(event.ctrl_key() || event.meta_key() || event.shift_key()) {
             event.prevent_default();
             dialog::close_popover(MENU);
-            dispatch.dispatch(Action::Go(to));
+            dispatch.dispatch(ViewChange::Go(to));
         }
     });
     let href = to.url(&state.code());

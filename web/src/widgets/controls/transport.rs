@@ -8,7 +8,7 @@ use super::{
     icon::{Icon, IconButton, icon},
     scrubber::Scrubber,
 };
-use crate::run::store::{Action, Dispatch, Speed, State};
+use crate::run::store::{Dispatch, Move, Pace, Speed, State, Transport};
 
 /// Renders the playback bar for the cursors in `range`, with the controls for single steps.
 pub(crate) fn transport(state: &State, range: (u32, u32), dispatch: &Dispatch) -> Html {
@@ -31,11 +31,11 @@ pub(crate) fn buttons(
     html! {
         <div class="buttons">
             <button type="button" class="play-button" title={format!("{name} (Space)")} aria-label={name}
-                onclick={dispatch.on_click(Action::TogglePlay)}>{ icon(shape) }</button>
+                onclick={dispatch.on_click(Transport::Toggle)}>{ icon(shape) }</button>
             <IconButton icon={Icon::Back} name="Previous beat" hint="←"
-                disabled={at_start} onclick={dispatch.on_click(Action::PrevPhase)} />
+                disabled={at_start} onclick={dispatch.on_click(Move::PrevPhase)} />
             <IconButton icon={Icon::On} name="Next beat" hint="→"
-                disabled={at_end} onclick={dispatch.on_click(Action::NextPhase)} />
+                disabled={at_end} onclick={dispatch.on_click(Move::NextPhase)} />
         </div>
     }
 }
@@ -78,13 +78,13 @@ fn Stepper(StepperProps { place, ends, is_open, dispatch }: &StepperProps) -> Ht
         <div class="stepper">
             if is_open {
                 <IconButton icon={Icon::Back} name="Previous step" hint="Shift+←"
-                    disabled={at_start} onclick={dispatch.on_click(Action::StepBack)} />
+                    disabled={at_start} onclick={dispatch.on_click(Move::StepBack)} />
             }
             <button type="button" class="now-place" title="Move by single steps" aria-expanded={is_open.to_string()}
                 onclick={move |_| shown.set(!is_open)}>{ place }</button>
             if is_open {
                 <IconButton icon={Icon::On} name="Next step" hint="Shift+→"
-                    disabled={at_end} onclick={dispatch.on_click(Action::StepOn)} />
+                    disabled={at_end} onclick={dispatch.on_click(Move::StepOn)} />
             }
         </div>
     }
@@ -134,7 +134,7 @@ fn speed_choice(speed: Speed, dispatch: &Dispatch) -> Html {
     let set_speed = {
         let dispatch = dispatch.clone();
         Callback::from(move |place: usize| {
-            dispatch.dispatch(Action::SetSpeed(bounded(place)));
+            dispatch.dispatch(Pace::Set(bounded(place)));
         })
     };
 

@@ -10,7 +10,7 @@ use crate::{
     hooks::use_safeguard::use_safeguard,
     run::{
         model::run::Run,
-        store::{Action, Dispatch},
+        store::{Action, Dispatch, Edit},
     },
 };
 
@@ -33,9 +33,11 @@ pub(crate) fn CrashMapTool(CrashMapToolProps { run, dispatch }: &CrashMapToolPro
     // The map stays open for the runs that it opens, so that the user can go on moving the crash.
     let from_map =
         use_callback((dispatch.clone(), opened_for.setter()), |action, (dispatch, opened_for)| {
-            let Action::Open { link, play } = action else { return dispatch.dispatch(action) };
+            let Action::Edit(Edit::Open { link, play }) = action else {
+                return dispatch.dispatch(action);
+            };
             opened_for.set(Some(link.scenario.clone()));
-            dispatch.dispatch(Action::OpenOwn { link, play });
+            dispatch.dispatch(Edit::OpenOwn { link, play });
         });
 
     let shown = run.clone();

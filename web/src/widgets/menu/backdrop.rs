@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use crate::run::store::{Action, Dispatch};
+use crate::run::store::{Dispatch, ViewChange};
 
 #[derive(PartialEq, Properties)]
 pub(super) struct BackdropProps {
@@ -28,7 +28,7 @@ pub(super) fn Backdrop(BackdropProps { dispatch }: &BackdropProps) -> Html {
     let dispatch = dispatch.clone();
     let close = Callback::from(move |_: MouseEvent| {
         if *is_pressed.borrow() {
-            dispatch.dispatch(Action::CloseMenu);
+            dispatch.dispatch(ViewChange::CloseMenu);
         }
     });
 

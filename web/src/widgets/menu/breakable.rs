@@ -8,7 +8,7 @@ use coordinator_engine::{
 use super::{entries::Group, of_button::or_setup, of_message::entry_for};
 use crate::run::{
     model::at_cursor::AtCursor,
-    store::{Action, MessageFault},
+    store::{Action, Edit, MessageFault},
 };
 
 /// The maximum number of earlier messages listed, and of later ones.
@@ -75,7 +75,7 @@ impl<'a> Breakable<'a> {
         let message = self.message(id);
         let is_in_flight = self.at.snapshot.flight(id).is_some();
         let cursor = if is_in_flight { self.at.cursor } else { self.frame_of(id) };
-        Action::InjectAt { cursor, fault: fault.of(message.named()), play: false }
+        Action::Edit(Edit::InjectAt { cursor, fault: fault.of(message.named()), play: false })
     }
 
     /// Returns the menu, which is never empty.

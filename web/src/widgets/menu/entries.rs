@@ -13,7 +13,7 @@ use coordinator_protocols::protocol::{ProcessId, ProcessSet};
 use super::{of_link, of_message, of_process};
 use crate::run::{
     model::run::Run,
-    store::{Action, MenuRequest, Selection},
+    store::{Action, Edit, MenuRequest, Selection},
 };
 
 /// A page of the menu.
@@ -39,10 +39,10 @@ impl Act {
             Self::Turn(Page::Partition(_)) => FaultKind::Cut,
             Self::Turn(Page::Root | Page::More) => return None,
             Self::Do(action) => match &**action {
-                Action::Intervene(fault)
-                | Action::Plan(_, fault)
-                | Action::InjectAt { fault, .. } => fault.kind(),
-                Action::SetVote(..) => return Some(VOTE),
+                Action::Edit(
+                    Edit::Intervene(fault) | Edit::Plan(_, fault) | Edit::InjectAt { fault, .. },
+                ) => fault.kind(),
+                Action::Edit(Edit::SetVote(..)) => return Some(VOTE),
                 _ => return None,
             },
         };
@@ -150,7 +150,7 @@ impl Group {
 impl Entry {
     /// Creates an entry that injects a fault at the cursor.
     pub(crate) fn now(id: &'static str, label: impl Into<String>, fault: Fault) -> Self {
-        Self::act(id, label, Action::Intervene(fault))
+        Self::act(id, label, Action::Edit(Edit::Intervene(fault)))
     }
 
     /// Creates an entry that schedules a fault for a trigger.
@@ -160,7 +160,7 @@ impl Entry {
         trigger: Trigger,
         fault: Fault,
     ) -> Self {
-        Self::act(id, label, Action::Plan(trigger, fault))
+        Self::act(id, label, Action::Edit(Edit::Plan(trigger, fault)))
     }
 
     /// Creates an entry that dispatches an action.

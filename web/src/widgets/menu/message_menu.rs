@@ -18,7 +18,7 @@ use crate::{
     platform::outside_press,
     run::{
         model::at_cursor::AtCursor,
-        store::{Action, Dispatch, MessageFault, Selection},
+        store::{Dispatch, MessageFault, Selection, Transport, ViewChange},
     },
     widgets::controls::icon::{Icon, IconButton},
 };
@@ -35,8 +35,9 @@ pub(super) struct MessageMenuProps {
 #[component]
 pub(super) fn MessageMenu(props: &MessageMenuProps) -> Html {
     let MessageMenuProps { at, fault, dispatch } = props;
-    let on_seek =
-        use_callback(dispatch.clone(), |cursor, dispatch| dispatch.dispatch(Action::Hold(cursor)));
+    let on_seek = use_callback(dispatch.clone(), |cursor, dispatch| {
+        dispatch.dispatch(Transport::Hold(cursor))
+    });
     let root = use_node_ref();
     let breakable = Breakable::new(at);
     let origin = *use_state(|| at.cursor);
@@ -59,16 +60,16 @@ pub(super) fn MessageMenu(props: &MessageMenuProps) -> Html {
         let has_moved = at.cursor != origin;
         Callback::from(move |()| {
             if has_moved {
-                props.dispatch.dispatch(Action::Hold(origin));
+                props.dispatch.dispatch(Transport::Hold(origin));
             }
-            props.dispatch.dispatch(Action::CloseMenu);
+            props.dispatch.dispatch(ViewChange::CloseMenu);
         })
     };
     let choose = {
         let props = props.clone();
         Callback::from(move |act| {
             if let Act::Do(action) = act {
-                props.dispatch.dispatch(Action::CloseMenu);
+                props.dispatch.dispatch(ViewChange::CloseMenu);
                 props.dispatch.dispatch(*action);
             }
         })
@@ -179,7 +180,7 @@ fn use_page_events(
                 outside_press::cancel(event);
             }
             if is_click {
-                props.dispatch.dispatch(Action::CloseMenu);
+                props.dispatch.dispatch(ViewChange::CloseMenu);
             }
         }
     });
@@ -207,7 +208,7 @@ fn choose_in_view(event: &Event, props: &MessageMenuProps, choose: &Callback<Act
 
     let breakable = Breakable::new(&props.at);
     if label.has_attribute(target::SHARED) {
-        props.dispatch.dispatch(Action::OpenMenu(at_element(hit, &label)));
+        props.dispatch.dispatch(ViewChange::OpenMenu(at_element(hit, &label)));
     } else if breakable.shown.contains(&id) {
         choose.emit(Act::Do(breakable.action(id, props.fault).into()));
     }

@@ -6,7 +6,7 @@ use coordinator_protocols::protocol::ProcessId;
 use super::entries::{Around, Entry, Group, Page};
 use crate::run::{
     model::{fault_label::namesake, panel::Panel, rewind, run::Run, vote::Vote},
-    store::{Action, FaultButton},
+    store::{Action, Edit, FaultButton, ViewChange},
 };
 
 /// Returns a button's menu, which is never empty.
@@ -28,7 +28,7 @@ pub(super) fn groups(run: &Run, cursor: u32, button: FaultButton) -> Vec<Group> 
 
 fn votes(run: &Run, cursor: u32) -> Vec<Group> {
     let entry = |vote: Vote| {
-        Entry::act("vote", vote.label(run), Action::SetVote(vote.process, vote.outcome))
+        Entry::act("vote", vote.label(run), Action::Edit(Edit::SetVote(vote.process, vote.outcome)))
     };
     let group = |title, is_ahead: bool| {
         let votes =
@@ -45,7 +45,7 @@ pub(super) fn or_setup(mut groups: Vec<Group>) -> Vec<Group> {
         let setup = Entry::act(
             "setup",
             "Change the run in More settings",
-            Action::ShowPanel(Panel::Setup.number()),
+            Action::View(ViewChange::ShowPanel(Panel::Setup.number())),
         );
         groups.push(Group::new("This fault cannot occur in this run", vec![setup]));
     }
@@ -136,7 +136,7 @@ mod tests {
         ] {
             let start = Rc::new(State::new(&Link::new(entry(name).unwrap().scenario())));
             for cursor in [0, start.run.end() / 3, start.run.end()] {
-                let state = start.clone().reduce(Action::Seek(cursor));
+                let state = start.clone().reduce(Action::Move(Move::Seek(cursor)));
                 let at = AtCursor::new(&state.run, cursor);
                 let menus = [FaultButton::Crash, FaultButton::Partition, FaultButton::Vote]
                     .map(|button| groups(&state.run, cursor, button))
@@ -158,8 +158,8 @@ mod tests {
 
     #[test]
     fn a_run_without_messages_leads_to_setup() {
-        let state =
-            Rc::new(State::first_run()).reduce(Action::Intervene(Fault::Crash(ProcessId(0))));
+        let state = Rc::new(State::first_run())
+            .reduce(Action::Edit(Edit::Intervene(Fault::Crash(ProcessId(0)))));
         let at = AtCursor::new(&state.run, 0);
         assert_eq!(Breakable::new(&at).groups(MessageFault::Drop)[0].entries[0].id, "setup");
     }

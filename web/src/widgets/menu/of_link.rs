@@ -8,7 +8,7 @@ use coordinator_engine::{
 use coordinator_protocols::protocol::{ProcessId, ProcessSet};
 
 use super::entries::{Act, Around, Entry, Group, Page};
-use crate::run::store::{Action, MenuRequest, Selection};
+use crate::run::store::{Action, MenuRequest, Selection, ViewChange};
 
 pub(super) fn groups(
     around: &Around<'_>,
@@ -46,7 +46,7 @@ fn shared_wire(
         Entry::act(
             "other-link",
             label,
-            Action::OpenMenu(MenuRequest::new(target, request.x, request.y)),
+            Action::View(ViewChange::OpenMenu(MenuRequest::new(target, request.x, request.y))),
         )
     });
     Some(Group::new("Between the two machines", [cut].into_iter().chain(others).collect()))

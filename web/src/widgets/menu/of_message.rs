@@ -9,7 +9,7 @@ use coordinator_engine::{
 use super::entries::{Around, Entry, Group};
 use crate::run::{
     model::at_cursor::AtCursor,
-    store::{Action, MenuRequest, MessageFault, Selection},
+    store::{Action, Edit, MenuRequest, MessageFault, Move, Selection, ViewChange},
 };
 
 /// The shorter of the two delays, in ticks.
@@ -21,17 +21,17 @@ pub(super) fn groups(around: &Around<'_>, id: MessageId) -> Vec<Group> {
     };
 
     let faults = if message.sent_in >= around.cursor {
-        let when_sent = |fault| Action::Plan(Trigger::Sent(message.named()), fault);
+        let when_sent = |fault| Action::Edit(Edit::Plan(Trigger::Sent(message.named()), fault));
         Some(Group::rare("When it is sent", faults(message, when_sent)))
     } else if around.world.flight(id).is_some() {
-        let mut entries = faults(message, Action::Intervene);
+        let mut entries = faults(message, |it| Edit::Intervene(it).into());
         let deliver = Entry::now("deliver", "Deliver now", Fault::Deliver(message.named()));
         entries
             .push(deliver.with_note(what_becomes(around, message)).unless(around.busy(message.to)));
         Some(Group::rare("In flight", entries))
     } else if matches!(message.fate, Fate::Received(_)) {
         let cursor = around.run.timeline.stop_in_flight(message);
-        let rewound = |fault| Action::InjectAt { cursor, fault, play: false };
+        let rewound = |fault| Action::Edit(Edit::InjectAt { cursor, fault, play: false });
         Some(Group::rare("It has arrived, so the run rewinds", faults(message, rewound)))
     } else {
         None
@@ -70,7 +70,12 @@ pub(super) fn which(at: &AtCursor, messages: &[MessageId], request: &MenuRequest
             Fate::Received(_) => 2,
         };
         let own = MenuRequest::new(Selection::Message(id), request.x, request.y);
-        groups[group].entries.push(entry_for(trace, message, "which", Action::OpenMenu(own)));
+        groups[group].entries.push(entry_for(
+            trace,
+            message,
+            "which",
+            Action::View(ViewChange::OpenMenu(own)),
+        ));
     }
     groups.into_iter().filter(|group| !group.entries.is_empty()).collect()
 }
@@ -109,14 +114,17 @@ fn go_to(around: &Around<'_>, message: &MessageView) -> Vec<Entry> {
         |cursor: u32| (around.cursor == cursor).then(|| "This is the current step".to_string());
 
     let mut entries = vec![
-        Entry::act("go-sent", "The step where it is sent", Action::Seek(sent)).unless(here(sent)),
+        Entry::act("go-sent", "The step where it is sent", Action::Move(Move::Seek(sent)))
+            .unless(here(sent)),
     ];
     if let Some(step) = message.fate.step() {
         let label = match message.fate {
             Fate::Lost(..) => "The step where it is lost",
             Fate::Received(_) | Fate::InFlight => "The step where it arrives",
         };
-        entries.push(Entry::act("go-end", label, Action::Seek(step + 1)).unless(here(step + 1)));
+        entries.push(
+            Entry::act("go-end", label, Action::Move(Move::Seek(step + 1))).unless(here(step + 1)),
+        );
     }
     entries
 }

@@ -15,7 +15,7 @@ use coordinator_protocols::protocol::{ProcessId, WorkOutcome, WorkOutcomeInfo};
 use super::entries::{Around, Entry, Group, Page};
 use crate::run::{
     model::{labels, rewind},
-    store::{Action, Selection},
+    store::{Action, Edit, Selection, ViewChange},
 };
 
 /// The maximum number of sends after which a crash can be scheduled.
@@ -81,11 +81,11 @@ fn of_role(around: &Around<'_>, design: &Design, id: ProcessId, view: &ProcessVi
 }
 
 fn look(around: &Around<'_>, id: ProcessId) -> Vec<Entry> {
-    let select = Action::Select(Selection::Process(id));
+    let select = Action::View(ViewChange::Select(Selection::Process(id)));
     let (label, past) = if around.past_of == Some(id) {
-        ("Show all events", Action::ShowPast(None))
+        ("Show all events", Action::View(ViewChange::ShowPast(None)))
     } else {
-        ("Show only the events it could know about", Action::ShowPast(Some(id)))
+        ("Show only the events it could know about", Action::View(ViewChange::ShowPast(Some(id))))
     };
     let state = if around.run.is_design() { "Show its values" } else { "Show its state and log" };
     vec![Entry::act("select", state, select).main(), Entry::act("past", label, past)]
@@ -113,8 +113,11 @@ fn crash(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Vec<Entry> {
         .then(|| format!("{} share a machine and crash together", around.names(machine)));
 
     if rewind::is_settled(around.run, around.cursor) {
-        let at_end =
-            Action::InjectAt { cursor: around.cursor, fault: Fault::Crash(id), play: false };
+        let at_end = Action::Edit(Edit::InjectAt {
+            cursor: around.cursor,
+            fault: Fault::Crash(id),
+            play: false,
+        });
         return vec![
             Entry::now("crash", "Crash", Fault::Crash(id)).with_note(together).main(),
             Entry::act("crash-at-end", "Crash here, after the run", at_end),
@@ -226,8 +229,8 @@ fn votes(around: &Around<'_>, id: ProcessId) -> Vec<Entry> {
             WorkOutcome::Failed => ("vote-fail", ""),
         };
         let label = format!("{subject} {}{words}", known.name);
-        let entry =
-            Entry::act(key, label, Action::SetVote(id, known.outcome)).with_note(note.clone());
+        let entry = Entry::act(key, label, Action::Edit(Edit::SetVote(id, known.outcome)))
+            .with_note(note.clone());
         if known.outcome == opposite { entry.main() } else { entry }
     };
     info.outcomes.iter().filter(|known| Some(known.outcome) != now).map(vote).collect()

@@ -9,7 +9,7 @@ use coordinator_engine::{
 use coordinator_protocols::protocol::{ProcessId, ProcessSet};
 
 use super::{Act, Entry, Page, groups, on_page, only};
-use crate::run::store::{Action, MenuRequest, Selection, State};
+use crate::run::store::{Action, Edit, MenuRequest, Move, Selection, State};
 
 pub(crate) mod random_actions;
 mod stale_actions;
@@ -62,7 +62,7 @@ fn everything_offered_on_a_message_changes_the_run() {
             continue;
         };
         let after = does(&state, &entry);
-        if !matches!(**action, Action::Seek(_)) {
+        if !matches!(**action, Action::Move(Move::Seek(_))) {
             assert_ne!(after.run, state.run, "{}: {:?}", entry.id, after.notice);
         }
     }
@@ -139,7 +139,9 @@ fn every_kind_of_fault_is_offered_at_some_step() {
             ] {
                 offers.extend(offered(&here, target).into_iter().filter_map(|it| match it.act {
                     Some(Act::Do(action)) => match *action {
-                        Action::Intervene(fault) | Action::Plan(_, fault) => Some(fault.kind()),
+                        Action::Edit(Edit::Intervene(fault) | Edit::Plan(_, fault)) => {
+                            Some(fault.kind())
+                        }
                         _ => None,
                     },
                     _ => None,

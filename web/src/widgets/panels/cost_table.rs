@@ -12,7 +12,7 @@ use yew::prelude::*;
 use crate::{
     run::{
         model::{at_cursor::AtCursor, labels, run::Run},
-        store::{Action, Dispatch},
+        store::{Dispatch, ViewChange},
     },
     widgets::{
         controls::{
@@ -152,7 +152,8 @@ pub(super) fn conventions(family: ProtocolFamily, chosen: Convention, dispatch: 
     let choices =
         Convention::ALL.map(|convention| (convention, convention.citation(), convention.about()));
     let dispatch = dispatch.clone();
-    let onchange = Callback::from(move |convention| dispatch.dispatch(Action::Count(convention)));
+    let onchange =
+        Callback::from(move |convention| dispatch.dispatch(ViewChange::Count(convention)));
     html! {
         <>
             { segments(("convention", "Counting convention"), &choices, chosen, &onchange) }

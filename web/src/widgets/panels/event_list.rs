@@ -13,7 +13,7 @@ use crate::{
     run::{
         diagram::Size,
         model::run::Run,
-        store::{Action, Dispatch},
+        store::{Action, Dispatch, Move},
     },
     widgets::controls::icon::{Icon, icon},
 };
@@ -83,8 +83,8 @@ pub(crate) fn EventList(props: &EventListProps) -> Html {
 
     let onkeydown = use_callback(props.dispatch.clone(), |event: KeyboardEvent, dispatch| {
         let action = match event.key().as_str() {
-            "ArrowUp" => Action::StepBack,
-            "ArrowDown" => Action::StepOn,
+            "ArrowUp" => Action::Move(Move::StepBack),
+            "ArrowDown" => Action::Move(Move::StepOn),
             _ => return,
         };
         event.prevent_default();
@@ -181,7 +181,7 @@ fn EventRow(props: &EventRowProps) -> Html {
     let EventRowProps { run, step, when, dispatch } = props;
     let onclick = {
         let (dispatch, step) = (dispatch.clone(), *step);
-        Callback::from(move |_| dispatch.dispatch(Action::Seek(step + 1)))
+        Callback::from(move |_| dispatch.dispatch(Move::Seek(step + 1)))
     };
 
     let Some(taken) = run.trace.steps.get(*step as usize) else {

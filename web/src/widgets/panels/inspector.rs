@@ -16,7 +16,7 @@ use crate::{
             at_cursor::AtCursor,
             panel::{Column, Details, Panel},
         },
-        store::{Action, Dispatch, Selection, State},
+        store::{Dispatch, Selection, State, ViewChange},
     },
     widgets::{
         causal_past::{self, PastOf},
@@ -108,10 +108,11 @@ fn SettingsTitle(SettingsTitleProps { chosen, dispatch }: &SettingsTitleProps) -
         }
     });
 
-    let close = dispatch.on_click(Action::ShowPanel(Details::default().number())).reform(|event| {
-        focus::give_first(".more-settings");
-        event
-    });
+    let close =
+        dispatch.on_click(ViewChange::ShowPanel(Details::default().number())).reform(|event| {
+            focus::give_first(".more-settings");
+            event
+        });
 
     html! {
         <>
@@ -133,7 +134,7 @@ fn switch(state: &State, chosen: Panel, dispatch: &Dispatch) -> Html {
             Panel::Diagram => Column::Diagram.details(),
             _ => Details { panel: Some(panel), ..Details::default() },
         };
-        dispatch.on_click(Action::ShowPanel(details.number()))
+        dispatch.on_click(ViewChange::ShowPanel(details.number()))
     };
     // A click must not move the focus, so that the arrow keys still step through the run.
     let onmousedown = |event: MouseEvent| event.prevent_default();

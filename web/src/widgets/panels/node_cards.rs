@@ -12,7 +12,7 @@ use yew::prelude::*;
 use crate::{
     run::{
         model::{at_cursor::AtCursor, labels, run::Run},
-        store::{Action, Dispatch, Selection},
+        store::{Dispatch, Selection, ViewChange},
     },
     widgets::controls::{
         icon::{Icon, icon},
@@ -98,7 +98,7 @@ fn NodeCard(props: &NodeCardProps) -> Html {
     let onclick = {
         let (dispatch, id) = (dispatch.clone(), *id);
         let wanted = if *selected { Selection::None } else { Selection::Process(id) };
-        Callback::from(move |_| dispatch.dispatch(Action::Select(wanted)))
+        Callback::from(move |_| dispatch.dispatch(ViewChange::Select(wanted)))
     };
     let class = classes!(
         "card",

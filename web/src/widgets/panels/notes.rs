@@ -12,7 +12,7 @@ use crate::{
     platform::focus,
     run::{
         model::{at_cursor::AtCursor, notes, run::Run},
-        store::{Action, Dispatch},
+        store::{Dispatch, Move, Transport},
     },
     widgets::controls::{
         choices::{Change, Choices, use_wrong},
@@ -108,7 +108,7 @@ fn note(choices: &Choices, at: &AtCursor, dispatch: &Dispatch) -> Html {
     });
     // The next beat would replace the field with that of another step.
     let dispatch = dispatch.clone();
-    let onfocusin = move |_: FocusEvent| dispatch.dispatch(Action::Pause);
+    let onfocusin = move |_: FocusEvent| dispatch.dispatch(Transport::Pause);
 
     html! {
         // Keyed by step, so that text typed at one step does not carry over to the next.
@@ -152,7 +152,7 @@ fn row(
     html! {
         <li {key} class={classes!((at == Some(cursor)).then_some("here"))}>
             if let Some(at) = at {
-                <button type="button" class="plain" onclick={dispatch.on_click(Action::Seek(at))}>{ format!("Step {at}") }</button>
+                <button type="button" class="plain" onclick={dispatch.on_click(Move::Seek(at))}>{ format!("Step {at}") }</button>
             } else {
                 <span class="remark" title="This note is attached to an event that does not occur in this run">{ "not shown" }</span>
             }

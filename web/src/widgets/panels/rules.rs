@@ -14,7 +14,7 @@ use crate::{
     platform::{focus, pending_effects},
     run::{
         model::{at_cursor::AtCursor, panel::Column, run::Run},
-        store::{Action, Dispatch, State},
+        store::{Dispatch, State, ViewChange},
     },
     widgets::window::is_wide,
 };
@@ -118,7 +118,7 @@ fn figure(diagram: &StateDiagram, at: &AtCursor) -> Html {
 
 /// Opens the tab, and focuses the button of a line's menu.
 pub(crate) fn show_line(line: Option<RuleId>, opens_menu: bool, dispatch: &Dispatch) {
-    dispatch.dispatch(Action::ShowPanel(Column::Rules.details().number()));
+    dispatch.dispatch(ViewChange::ShowPanel(Column::Rules.details().number()));
     spawn_local(async move {
         pending_effects::flush();
         let target = line.map_or_else(|| ".rule-report".into(), menu::opener);

@@ -16,7 +16,7 @@ use crate::{
     run::{
         model::{at_cursor::AtCursor, panel::Column, run::Run, safety::Report, system::Family},
         opening,
-        store::{Action, Detour, Dispatch, State},
+        store::{Action, Detour, Dispatch, Edit, State, ViewChange},
     },
     widgets::{
         check_notes::check_notes,
@@ -57,10 +57,10 @@ fn check_link(state: &State, dispatch: &Dispatch) -> Html {
 
     let dispatch = dispatch.clone();
     let leave = Dispatch::Pane(Callback::from(move |action| {
-        dispatch.dispatch(Action::Return);
+        dispatch.dispatch(Edit::Return);
         dispatch.dispatch(action);
         // The run that Check finds should open with its story.
-        dispatch.dispatch(Action::ShowPanel(Column::Story.details().number()));
+        dispatch.dispatch(ViewChange::ShowPanel(Column::Story.details().number()));
     }));
     link_to_screen("Ask your own question", false, Screen::Check, &own, &leave)
 }
@@ -110,7 +110,7 @@ fn Answers(AnswersProps { run, detour, dispatch }: &AnswersProps) -> Html {
     let home = use_node_ref();
     let returns = use_state(|| 0_u32);
     use_focus_rescued(&home, *returns);
-    let back = dispatch.on_click(Action::Return).reform(move |event| {
+    let back = dispatch.on_click(Edit::Return).reform(move |event| {
         returns.set(returns.wrapping_add(1));
         event
     });
@@ -145,12 +145,12 @@ enum Start {
 fn watcher(start: Start, dispatch: Dispatch) -> Callback<String> {
     Callback::from(move |link: String| {
         dispatch.dispatch(match opening::action(&link, false) {
-            Action::Open { mut link, .. } => {
+            Action::Edit(Edit::Open { mut link, .. }) => {
                 let play = start == Start::Beginning;
                 if play {
                     link.cursor = None;
                 }
-                Action::Detour { link, play, twins: None }
+                Action::Edit(Edit::Detour { link, play, twins: None })
             }
             failure => failure,
         });

@@ -12,7 +12,7 @@ use yew::prelude::*;
 use crate::{
     run::{
         model::{at_cursor::AtCursor, labels, run::Run},
-        store::{Action, Dispatch, MenuRequest, Selection},
+        store::{Dispatch, MenuRequest, Selection, ViewChange},
     },
     widgets::controls::{
         icon::{Icon, IconButton},
@@ -31,12 +31,12 @@ pub(crate) fn selection_strip(at: &AtCursor, selection: Selection, dispatch: &Di
         Callback::from(move |event: MouseEvent| {
             let button = event.target().and_then(|target| target.dyn_into::<Element>().ok());
             let (x, y) = button.map_or((0, 0), |button| lower_edge(&button));
-            dispatch.dispatch(Action::OpenMenu(MenuRequest::new(target, x, y)));
+            dispatch.dispatch(ViewChange::OpenMenu(MenuRequest::new(target, x, y)));
         })
     };
     let close = {
         let dispatch = dispatch.clone();
-        Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Select(Selection::None)))
+        Callback::from(move |_: MouseEvent| dispatch.dispatch(ViewChange::Select(Selection::None)))
     };
 
     html! {

@@ -17,7 +17,7 @@ use crate::{
     routes::Screen,
     run::{
         model::{at_cursor::AtCursor, labels},
-        store::{Action, Dispatch},
+        store::{Dispatch, Edit, Move, ViewChange},
     },
     widgets::controls::{
         icon::{Icon, icon},
@@ -72,7 +72,7 @@ fn rulings(at: &AtCursor, dispatch: &Dispatch) -> Html {
                 } else {
                     { format!("After {} of {} steps.", cursor, run.end()) }
                     { " " }
-                    <button type="button" class="plain" onclick={dispatch.on_click(Action::End)}>
+                    <button type="button" class="plain" onclick={dispatch.on_click(Move::End)}>
                         { "See the verdict at the end" }
                     </button>
                 }
@@ -125,8 +125,8 @@ fn unpromised(at: &AtCursor, promise: Promise, dispatch: &Dispatch) -> Html {
         let dispatch = dispatch.clone();
         let onclick = Callback::from(move |_| {
             let settings = SearchSettings::of_anomaly(anomaly);
-            dispatch.dispatch(Action::Ask(settings));
-            dispatch.dispatch(Action::Go(Screen::Check));
+            dispatch.dispatch(ViewChange::Ask(settings));
+            dispatch.dispatch(ViewChange::Go(Screen::Check));
         });
         html! { <li><button type="button" {onclick}>{ format!("Search for {}", anomaly.phrase()) }</button></li> }
     };
@@ -202,7 +202,7 @@ fn details(at: &AtCursor, dispatch: &Dispatch) -> Html {
 
     let setup = &at.run.trace.setup;
     let repair = |repair: &Repair| {
-        let onclick = dispatch.on_click(Action::Intervene(repair.fault));
+        let onclick = dispatch.on_click(Edit::Intervene(repair.fault));
         let name = match repair.fault {
             Fault::Recover(process) => format!("Restart {}", setup.display_name(process)),
             _ => "Heal the network".into(),

@@ -17,7 +17,7 @@ use crate::{
     platform::media::reduced_motion,
     run::{
         model::at_cursor::AtCursor,
-        store::{Action, Dispatch},
+        store::{Dispatch, Transport},
     },
 };
 
@@ -122,7 +122,7 @@ fn hold_on_press(
         let options = EventListenerOptions::run_in_capture_phase();
         EventListener::new_with_options(&window, name, options, move |event| {
             if presses_control(event, &view, is_playing) {
-                dispatch.dispatch(Action::Hold(cursor));
+                dispatch.dispatch(Transport::Hold(cursor));
             }
         })
     }))

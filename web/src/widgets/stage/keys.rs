@@ -17,7 +17,7 @@ use crate::{
     },
     run::{
         model::at_cursor::AtCursor,
-        store::{Action, Dispatch, Selection},
+        store::{Dispatch, Selection, Transport, ViewChange},
     },
 };
 
@@ -70,7 +70,7 @@ pub(super) fn use_keys(
                 handle_key(&event, &root, &targets, &dispatch);
             } else if event.key() == " " && target::of(&event).is_some() {
                 event.prevent_default();
-                dispatch.dispatch(Action::TogglePlay);
+                dispatch.dispatch(Transport::Toggle);
             }
         })
     };
@@ -133,7 +133,7 @@ fn handle_key(event: &KeyboardEvent, root: &Element, targets: &[Selection], disp
 
     let step = match event.key().as_str() {
         "Enter" | " " => {
-            dispatch.dispatch(Action::OpenMenu(at_element(here, &element)));
+            dispatch.dispatch(ViewChange::OpenMenu(at_element(here, &element)));
             0
         }
         "ArrowRight" | "ArrowDown" => 1,

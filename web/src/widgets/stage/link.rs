@@ -21,7 +21,7 @@ use crate::{
             text_width,
             wall::{sides, stroke},
         },
-        store::{Action, Dispatch, Selection},
+        store::{Dispatch, Edit, Selection},
     },
 };
 
@@ -265,7 +265,7 @@ fn wall(model: &BackdropModel, dispatch: &Dispatch) -> Html {
         return drawing;
     }
 
-    let onclick = dispatch.on_click(Action::Intervene(Fault::Heal));
+    let onclick = dispatch.on_click(Edit::Intervene(Fault::Heal));
     let dispatch = dispatch.clone();
     let onkeydown = move |event: KeyboardEvent| {
         if matches!(&*event.key(), "Enter" | " ") {
@@ -274,7 +274,7 @@ fn wall(model: &BackdropModel, dispatch: &Dispatch) -> Html {
             if let Some(card) = first_card(&event) {
                 focus::give(&card);
             }
-            dispatch.dispatch(Action::Intervene(Fault::Heal));
+            dispatch.dispatch(Edit::Intervene(Fault::Heal));
         }
     };
 

@@ -26,7 +26,7 @@ use crate::{
     run::{
         diagram::{Point, links::Way, round, stroke},
         model::{at_cursor::AtCursor, fault_label::fault_label},
-        store::{Action, Dispatch, MenuRequest, Selection},
+        store::{Action, Dispatch, Edit, MenuRequest, Selection, Transport, ViewChange},
     },
 };
 
@@ -79,7 +79,7 @@ impl Pointer {
         let may_drag = self.may_cut && is_on_backdrop && event.pointer_type() == "mouse";
         let origin = if may_drag { self.point(event) } else { None };
         self.press.replace(Press { request: self.request(event), origin, is_drag: false });
-        self.dispatch.dispatch(Action::Hold(self.at.cursor));
+        self.dispatch.dispatch(Transport::Hold(self.at.cursor));
     }
 
     /// Takes over a drag that comes from the summary, which looks like the top of the picture.
@@ -92,7 +92,7 @@ impl Pointer {
         if self.may_cut && is_from_summary && is_dragging {
             let origin = self.point(event).map(|point| Point { y: 0, ..point });
             self.press.replace(Press { request: None, origin, is_drag: true });
-            self.dispatch.dispatch(Action::Hold(self.at.cursor));
+            self.dispatch.dispatch(Transport::Hold(self.at.cursor));
         }
     }
 
@@ -120,7 +120,10 @@ impl Pointer {
         if is_drag && let Some(way) = way {
             self.stroke.set(None);
             let partition = self.sides(way).map(cut);
-            self.dispatch.dispatch(partition.map_or(Action::Release, Action::Intervene));
+            self.dispatch
+                .dispatch(partition.map_or(Action::Transport(Transport::Release), |it| {
+                    Edit::Intervene(it).into()
+                }));
         }
     }
 
@@ -128,7 +131,7 @@ impl Pointer {
         self.gestures.up.emit(event.clone());
         self.press.take();
         self.stroke.set(None);
-        self.dispatch.dispatch(Action::Release);
+        self.dispatch.dispatch(Transport::Release);
     }
 
     /// Cancels a press that leaves the view, because no click will end it.
@@ -153,8 +156,9 @@ impl Pointer {
             _ if press.is_drag => return,
             _ => press.request.or_else(|| self.request(event)),
         };
-        self.dispatch.dispatch(request.map_or(Action::Select(Selection::None), Action::OpenMenu));
-        self.dispatch.dispatch(Action::Release);
+        self.dispatch
+            .dispatch(request.map_or(ViewChange::Select(Selection::None), ViewChange::OpenMenu));
+        self.dispatch.dispatch(Transport::Release);
     }
 
     /// Returns the menu of the target under the pointer. A message wins over the wire on which it

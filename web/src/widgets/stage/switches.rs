@@ -18,7 +18,7 @@ use crate::{
             vote::{Vote, Words, step_of_vote},
         },
         picture::Controls,
-        store::{Action, Dispatch, Rules},
+        store::{Action, Dispatch, Edit, Rules, Transport},
     },
     widgets::controls::icon::glyph,
 };
@@ -171,7 +171,7 @@ pub(super) fn Switches(SwitchesProps { model, tab_stop, dispatch }: &SwitchesPro
             if let Some(Switch { change, label, place }) = model.power.clone() {
                 <button type="button" class={classes!("power", matches!(change, Fault::Recover(_)).then_some("is-off"))}
                     style={position(place)} aria-label={label.clone()} title={label} {tabindex}
-                    onmousedown={keep_focus} onclick={dispatch.on_click(Action::Intervene(change))}>
+                    onmousedown={keep_focus} onclick={dispatch.on_click(Edit::Intervene(change))}>
                     { glyph(POWER_ICON) }
                 </button>
             }
@@ -194,9 +194,9 @@ fn flip(change: Vote, width: i32, dispatch: &Dispatch) -> Callback<MouseEvent> {
         // A click from the keyboard has no position.
         let is_on_chosen = event.detail() > 0 && from_chosen_end < width * 9 / 20;
         dispatch.dispatch(if is_on_chosen {
-            Action::Release
+            Action::Transport(Transport::Release)
         } else {
-            Action::SetVote(change.process, change.outcome)
+            Action::Edit(Edit::SetVote(change.process, change.outcome))
         });
     })
 }

@@ -310,11 +310,11 @@ mod tests {
     fn asking_for_a_batch_ends_the_playback_that_holds_back_the_url() {
         use crate::{
             pages::compare::state::{Action, State},
-            run::store::Action as RunAction,
+            run::store::{Action as RunAction, Transport},
         };
 
-        let playing =
-            Rc::new(State::of("#/compare/2pc-commit,3pc")).reduce(Action::All(RunAction::Play));
+        let playing = Rc::new(State::of("#/compare/2pc-commit,3pc"))
+            .reduce(Action::All(RunAction::Transport(Transport::Play)));
         let settings = playing.batch_settings();
         assert!(playing.is_playing() && !playing.reduce(Action::Batch(settings)).is_playing());
     }

@@ -13,7 +13,10 @@ use crate::{
     routes::compare::lineup::Lineup,
     run::{
         model::{fault_label::fault_label, run::Run},
-        store::{Action as RunAction, Notice, Playback, Rewind, State as RunState},
+        store::{
+            Action as RunAction, Edit, Move, Notice, Playback, Rewind, State as RunState,
+            ViewChange,
+        },
     },
 };
 
@@ -87,12 +90,16 @@ impl State {
             return;
         };
 
-        if let RunAction::ShowPast(process) = action {
+        if let RunAction::View(ViewChange::ShowPast(process)) = action {
             let of = process.map(|process| (pane.state.run.clone(), process));
             self.diagram |= of.is_some();
             return self.show_past(of.as_ref());
         }
-        if matches!(action, RunAction::Select(_) | RunAction::OpenMenu(_) | RunAction::Seek(_)) {
+        if matches!(
+            action,
+            RunAction::View(ViewChange::Select(_) | ViewChange::OpenMenu(_))
+                | RunAction::Move(Move::Seek(_))
+        ) {
             self.front = place;
         }
 
@@ -122,7 +129,7 @@ impl State {
 
             // A pane reports the removal of a fault that other panes may keep.
             let count = |run: &RunState| run.run.scenario().interventions.len();
-            let added = usize::from(!matches!(made, RunAction::SetVote(..)));
+            let added = usize::from(!matches!(made, RunAction::Edit(Edit::SetVote(..))));
             let notice = if count(&after) < count(&before) + added { None } else { notice };
 
             self.go(self.row_after_change(place, after.cursor));
@@ -202,19 +209,19 @@ fn share(
 ) -> Changed {
     let before = &pane.state.run;
     match *action {
-        RunAction::Intervene(_) | RunAction::InjectAt { .. } | RunAction::Plan(..) => {
+        RunAction::Edit(Edit::Intervene(_) | Edit::InjectAt { .. } | Edit::Plan(..)) => {
             let added = lineup.act(place, &before.trace, &after.trace);
             added.map_err(|why| format!("Cannot apply this change: {why}."))
         }
-        RunAction::SetVote(process, vote) => {
+        RunAction::Edit(Edit::SetVote(process, vote)) => {
             Ok(before.vote_place(process).map_or_else(Vec::new, |nth| lineup.vote(nth, vote)))
         }
-        RunAction::Remove(removed) => {
+        RunAction::Edit(Edit::Remove(removed)) => {
             let mut places = pane.under.faults.iter().map(|fault| fault.place.as_ref());
             let index = places.position(|place| place.is_ok_and(|&at| usize::from(at) == removed));
             Ok(index.map_or_else(Vec::new, |index| lineup.remove_fault(index)))
         }
-        RunAction::ChangeRule { .. } => {
+        RunAction::Edit(Edit::ChangeRule { .. }) => {
             let changed = lineup.take_options(place, after.scenario());
             changed.map_err(|why| format!("Cannot apply this change: {why}."))
         }

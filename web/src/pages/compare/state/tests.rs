@@ -4,6 +4,7 @@ use coordinator_engine::scenario::{Draft, Fault, Intervention, Trigger, entry};
 use coordinator_protocols::protocol::ProcessId;
 
 use super::*;
+use crate::run::store::{Edit, Move, Transport, ViewChange};
 use crate::run::{
     model::{notes::with_text_at, run::Run},
     store::Selection,
@@ -34,11 +35,11 @@ fn what_is_done_in_one_run_is_done_in_all() {
         let state = open("#/compare/2pc-commit,3pc,2pc-pa");
         assert_eq!(outcomes(&state), ["committed"; 3]);
         let voted = Trigger::AfterVote { process: ProcessId(0), nth: 3 };
-        let acted = state.reduce(Action::In(place, RunAction::Plan(voted, CRASH)));
+        let acted = state.reduce(Action::In(place, RunAction::Edit(Edit::Plan(voted, CRASH))));
         assert_eq!(outcomes(&acted), ["undecided", "aborted", "undecided"], "in {place}");
-        let undone = acted.reduce(Action::All(RunAction::Undo));
+        let undone = acted.reduce(Action::All(RunAction::Edit(Edit::Undo)));
         assert_eq!(outcomes(&undone), ["committed"; 3]);
-        let again = undone.reduce(Action::All(RunAction::Redo));
+        let again = undone.reduce(Action::All(RunAction::Edit(Edit::Redo)));
         assert_eq!(outcomes(&again)[0], "undecided");
     }
 }
@@ -68,30 +69,30 @@ fn a_causal_past_is_shown_of_the_same_process_in_all_runs_and_closed_in_all() {
     };
     let state = open("#/compare/2pc-commit,paxos-commit,saga-choreographed");
     let c = Selection::Process(ProcessId(0));
-    let state = state.reduce(Action::In(0, RunAction::Select(c)));
-    let state = state.reduce(Action::All(RunAction::TogglePast));
+    let state = state.reduce(Action::In(0, RunAction::View(ViewChange::Select(c))));
+    let state = state.reduce(Action::All(RunAction::View(ViewChange::TogglePast)));
     assert_eq!(shown(&state), [Some("C".into()), Some("L".into()), None]);
     assert!(state.diagram, "it is drawn over the diagrams");
-    let acted = state.clone().reduce(Action::In(1, RunAction::Intervene(CRASH)));
+    let acted = state.clone().reduce(Action::In(1, RunAction::Edit(Edit::Intervene(CRASH))));
     assert_eq!(shown(&acted), shown(&state), "it stays when the runs change");
-    for close in [RunAction::Dismiss, RunAction::TogglePast] {
+    for close in [RunAction::View(ViewChange::Dismiss), RunAction::View(ViewChange::TogglePast)] {
         assert_eq!(shown(&acted.clone().reduce(Action::All(close))), [None, None, None]);
     }
-    let p2 = RunAction::ShowPast(Some(ProcessId(2)));
+    let p2 = RunAction::View(ViewChange::ShowPast(Some(ProcessId(2))));
     assert_eq!(shown(&acted.reduce(Action::In(0, p2)))[1], Some("p2".into()));
 }
 
 #[test]
 fn the_keys_of_beats_and_messages_work_in_all_runs() {
     let press = |state: Rc<State>, action| state.reduce(Action::All(action));
-    let state = press(open("#/compare/2pc-commit,3pc"), RunAction::NextPhase);
+    let state = press(open("#/compare/2pc-commit,3pc"), RunAction::Move(Move::NextPhase));
     let first = state.row;
-    let followed = press(state.clone(), RunAction::Follow);
+    let followed = press(state.clone(), RunAction::Move(Move::Follow));
     assert!(followed.row > first, "a stop follows a send, so it goes to the delivery");
     assert_ne!(followed.panes[0].state.selection, Selection::None, "the message stays picked out");
-    let second = press(state, RunAction::NextPhase);
+    let second = press(state, RunAction::Move(Move::NextPhase));
     assert!(0 < first && first < second.row && second.row < second.end());
-    assert_eq!(press(second, RunAction::PrevPhase).row, first);
+    assert_eq!(press(second, RunAction::Move(Move::PrevPhase)).row, first);
 }
 
 #[test]
@@ -99,7 +100,8 @@ fn a_process_that_only_one_run_has_can_crash_there() {
     let state = open("#/compare/2pc-commit,paxos-commit");
     let setup = &state.panes[1].state.run.trace.setup;
     let acceptor = setup.named("a2").expect("there is one");
-    let acted = state.reduce(Action::In(1, RunAction::Intervene(Fault::Crash(acceptor))));
+    let acted =
+        state.reduce(Action::In(1, RunAction::Edit(Edit::Intervene(Fault::Crash(acceptor)))));
     assert!(matches!(acted.panes[1].fates[..], [FaultFate::Happens(_)]));
     assert_eq!(acted.panes[0].difference.as_deref(), Some("2PC has no acceptors"));
     assert_eq!((&acted.panes[1].difference, acted.lineup.origin(0)), (&None, 1));
@@ -108,8 +110,10 @@ fn a_process_that_only_one_run_has_can_crash_there() {
 #[test]
 fn a_vote_is_the_same_in_all() {
     let state = open("#/compare/2pc-commit,3pc");
-    let no =
-        RunAction::SetVote(ProcessId(2), coordinator_protocols::protocol::WorkOutcome::Refused);
+    let no = RunAction::Edit(Edit::SetVote(
+        ProcessId(2),
+        coordinator_protocols::protocol::WorkOutcome::Refused,
+    ));
     assert_eq!(outcomes(&state.reduce(Action::In(1, no))), ["aborted"; 2]);
 }
 
@@ -120,8 +124,12 @@ fn cursors_stay_together() {
         let cursors: Vec<u32> = state.panes.iter().map(|it| it.state.cursor).collect();
         assert_eq!(cursors, state.rows[state.row][..cursors.len()]);
     };
-    for action in [RunAction::StepOn, RunAction::NextMarker, RunAction::End, RunAction::PrevMarker]
-    {
+    for action in [
+        RunAction::Move(Move::StepOn),
+        RunAction::Move(Move::NextMarker),
+        RunAction::Move(Move::End),
+        RunAction::Move(Move::PrevMarker),
+    ] {
         state = state.reduce(Action::All(action));
         together(&state);
     }
@@ -131,7 +139,7 @@ fn cursors_stay_together() {
         together(&state);
     }
     assert!(state.at() <= before);
-    state = state.reduce(Action::In(2, RunAction::Seek(9)));
+    state = state.reduce(Action::In(2, RunAction::Move(Move::Seek(9))));
     together(&state);
     assert_eq!(state.panes[2].state.cursor, 9);
     assert_eq!(state.front, 2, "the keys go on where one has clicked");
@@ -157,7 +165,7 @@ fn a_title_is_undone_and_moves_nothing() {
     let titled = state.clone().reduce(Action::Title(" Who\nwaits? ".into()));
     assert_eq!((titled.title().as_str(), titled.row), ("Who waits?", 23));
     assert_eq!(open(&titled.address().to_string()).title(), "Who waits?");
-    let undone = titled.clone().reduce(Action::All(RunAction::Undo));
+    let undone = titled.clone().reduce(Action::All(RunAction::Edit(Edit::Undo)));
     assert_eq!((undone.title(), undone.row), (state.title(), 23));
     let long = titled.reduce(Action::Title("x".repeat(121)));
     assert_eq!(long.title(), "Who waits?");
@@ -193,7 +201,7 @@ fn the_listed_faults_have_the_names_of_the_pictures() {
 #[test]
 fn a_fault_does_not_end_a_presentation() {
     let state = open("#/compare/2pc-commit,saga-orchestrated?at=20&screen=present");
-    let crashed = state.reduce(Action::In(0, RunAction::Intervene(CRASH)));
+    let crashed = state.reduce(Action::In(0, RunAction::Edit(Edit::Intervene(CRASH))));
     assert_eq!((crashed.title().as_str(), crashed.is_presented()), ("Checkout crashes", true));
     assert!(crashed.reduce(Action::RemoveFault(0)).is_presented());
 }
@@ -206,7 +214,7 @@ fn a_note_is_only_told_under_the_run_that_it_is_about() {
         (format!("{code},{code}?faults=2"), ["", "Look."]),
     ] {
         let state = open(&format!("#/compare/{address}"));
-        let state = state.reduce(Action::In(0, RunAction::Seek(4)));
+        let state = state.reduce(Action::In(0, RunAction::Move(Move::Seek(4))));
         assert_eq!([0, 1].map(|place| state.note_of(place)), said);
     }
 }
@@ -216,21 +224,24 @@ fn before_an_audience_all_runs_stop_at_a_note() {
     let press = |state: Rc<State>, action| state.reduce(Action::All(action));
 
     let state = open(&format!("#/compare/{},3pc", noted("2pc-commit", 4)));
-    let shown = press(state, RunAction::Go(Screen::Present));
+    let shown = press(state, RunAction::View(ViewChange::Go(Screen::Present)));
     assert!(shown.is_presented());
     assert!(open(&shown.address().to_string()).is_presented());
-    let played = press(press(shown, RunAction::Play), RunAction::Tick(1_000));
+    let played = press(
+        press(shown, RunAction::Transport(Transport::Play)),
+        RunAction::Transport(Transport::Tick(1_000)),
+    );
     assert_eq!((played.panes[0].state.cursor, played.is_playing()), (4, false));
-    let end = press(played.clone(), RunAction::NextNote);
+    let end = press(played.clone(), RunAction::Move(Move::NextNote));
     assert_eq!(end.row, end.end());
-    assert_eq!(press(end, RunAction::PrevNote).row, played.row);
-    assert!(!press(played, RunAction::Go(Screen::Play)).is_presented());
+    assert_eq!(press(end, RunAction::Move(Move::PrevNote)).row, played.row);
+    assert!(!press(played, RunAction::View(ViewChange::Go(Screen::Play))).is_presented());
 }
 
 #[test]
 fn a_process_of_a_replaced_run_is_ignored() {
     let state = open("#/compare/2pc-commit,3pc");
-    let past = RunAction::ShowPast(Some(ProcessId(6)));
+    let past = RunAction::View(ViewChange::ShowPast(Some(ProcessId(6))));
     assert_eq!(state.clone().reduce(Action::In(0, past)), state);
 }
 
@@ -253,9 +264,9 @@ fn a_choice_for_a_removed_run_is_ignored() {
 
 #[test]
 fn a_fault_that_rewinds_another_run_says_so() {
-    let next = |state: Rc<State>, _| state.reduce(Action::All(RunAction::NextPhase));
+    let next = |state: Rc<State>, _| state.reduce(Action::All(RunAction::Move(Move::NextPhase)));
     let state = (0..3).fold(open("#/compare/2pc-commit,3pc"), next);
-    let crashed = state.reduce(Action::In(0, RunAction::Intervene(CRASH)));
+    let crashed = state.reduce(Action::In(0, RunAction::Edit(Edit::Intervene(CRASH))));
     assert!(crashed.notice.as_ref().is_some_and(|notice| notice.words.contains("rewound")));
 }
 
@@ -266,11 +277,11 @@ fn a_fault_after_the_end_first_shows_the_earlier_moment_in_every_run() {
         runs.map(|it| it.run.trace.snapshot(it.cursor).processes[0].up).collect()
     };
 
-    let ended = open("#/compare/2pc-commit,3pc").reduce(Action::All(RunAction::End));
-    let rewound = ended.reduce(Action::In(0, RunAction::Intervene(CRASH)));
+    let ended = open("#/compare/2pc-commit,3pc").reduce(Action::All(RunAction::Move(Move::End)));
+    let rewound = ended.reduce(Action::In(0, RunAction::Edit(Edit::Intervene(CRASH))));
     assert_eq!(are_up(&rewound), [true, true]);
     assert!(rewound.panes.iter().all(|pane| matches!(pane.state.playback, Playback::Rewound(_))));
 
-    let shown = rewound.reduce(Action::All(RunAction::Tick(1)));
+    let shown = rewound.reduce(Action::All(RunAction::Transport(Transport::Tick(1))));
     assert_eq!((are_up(&shown)[0], shown.is_playing()), (false, false));
 }

@@ -5,7 +5,7 @@ use coordinator_lab::TEMPLATES;
 use super::{Drawing, State};
 use crate::{
     pages::lab::model_run::{Model, ModelRun},
-    run::store::Action as RunAction,
+    run::store::{Action as RunAction, Move},
 };
 
 impl State {
@@ -33,7 +33,7 @@ impl State {
         if let Drawing::WithModel(both) = &mut self.drawing {
             walk(both);
             let cursor = both.cursors[0];
-            self.act(RunAction::Seek(cursor));
+            self.act(RunAction::Move(Move::Seek(cursor)));
         }
     }
 

@@ -4,6 +4,7 @@ use coordinator_learn::stage::NextStage;
 use coordinator_protocols::protocol::ProcessId;
 
 use super::*;
+use crate::run::store::{Edit, Move};
 use crate::{editor::versions::Versions, pages::lab::requests::Requests};
 
 fn template(id: &str) -> &'static str {
@@ -27,9 +28,10 @@ const CRASH: Fault = Fault::Crash(ProcessId(0));
 
 #[test]
 fn the_run_follows_the_text_and_keeps_its_faults() {
-    let crash = RunAction::Plan(Trigger::BeforeWrite { process: ProcessId(0), nth: 1 }, CRASH);
+    let crash =
+        RunAction::Edit(Edit::Plan(Trigger::BeforeWrite { process: ProcessId(0), nth: 1 }, CRASH));
     let state = page(template("2pc")).reduce(Action::Run(crash));
-    let state = state.reduce(Action::Run(RunAction::End));
+    let state = state.reduce(Action::Run(RunAction::Move(Move::End)));
     let text = template("2pc").replacen("Two-phase commit\"", "Mine\"", 1);
     let state = typed(&state, &text);
     assert!(state.is_followed());
@@ -49,8 +51,10 @@ fn a_text_with_errors_leaves_the_last_run() {
 
 #[test]
 fn a_saga_is_played_after_a_commit() {
-    let vote =
-        RunAction::SetVote(ProcessId(2), coordinator_protocols::protocol::WorkOutcome::Refused);
+    let vote = RunAction::Edit(Edit::SetVote(
+        ProcessId(2),
+        coordinator_protocols::protocol::WorkOutcome::Refused,
+    ));
     let state = page(template("2pc")).reduce(Action::Run(vote));
     let state = typed(&state, template("saga-orchestrated"));
     assert!(state.is_followed());
@@ -61,9 +65,12 @@ fn a_saga_is_played_after_a_commit() {
 #[test]
 fn what_a_check_asks_stays_when_it_shows_what_it_found() {
     let state = page(template("2pc"));
-    let vote =
-        RunAction::SetVote(ProcessId(2), coordinator_protocols::protocol::WorkOutcome::Refused);
-    let crash = RunAction::Plan(Trigger::BeforeWrite { process: ProcessId(0), nth: 1 }, CRASH);
+    let vote = RunAction::Edit(Edit::SetVote(
+        ProcessId(2),
+        coordinator_protocols::protocol::WorkOutcome::Refused,
+    ));
+    let crash =
+        RunAction::Edit(Edit::Plan(Trigger::BeforeWrite { process: ProcessId(0), nth: 1 }, CRASH));
     let found = state.clone().reduce(Action::Run(vote)).reduce(Action::Run(crash));
     let asked = Requests::new(&state, None).check;
     let requests = Requests::new(&found, asked.as_ref());
@@ -104,7 +111,7 @@ fn the_fault_controls_do_not_change_the_full_check() {
 fn the_line_that_acted_last_is_one_of_the_text() {
     let state = page(template("2pc"));
     assert_eq!(state.acting_line(), None, "nothing has happened yet");
-    let state = state.reduce(Action::Run(RunAction::End));
+    let state = state.reduce(Action::Run(RunAction::Move(Move::End)));
     let line = state.acting_line().expect("something has happened") as usize;
     let line = template("2pc").lines().nth(line - 1).expect("it is a line of the text");
     assert!(line.contains("append end"), "{line}");
@@ -112,7 +119,8 @@ fn the_line_that_acted_last_is_one_of_the_text() {
 
 #[test]
 fn a_link_carries_the_text_and_the_run() {
-    let state = typed(&page(template("2pc")), template("3pc")).reduce(Action::Run(RunAction::End));
+    let state = typed(&page(template("2pc")), template("3pc"))
+        .reduce(Action::Run(RunAction::Move(Move::End)));
     let address = state.share().expect("it is short").0;
     let opened = lab::parse(address.split_once(".html").expect("it is a page").1);
     let other = page("lab 1 // Mine.").reduce(Action::Open(opened));
@@ -230,7 +238,7 @@ fn the_model_answer_is_played_under_the_same_faults() {
     let forgets = template("2pc").replacen("    force prepare\n", "", 1);
     assert_ne!(forgets, template("2pc"));
     let crash = Trigger::AfterSend { process: ProcessId(1), nth: 1 };
-    let crash = RunAction::Plan(crash, Fault::Crash(ProcessId(1)));
+    let crash = RunAction::Edit(Edit::Plan(crash, Fault::Crash(ProcessId(1))));
     let state = page(&forgets).reduce(Action::Run(crash)).reduce(Action::DrawModel);
     let there = with_model(&state);
     let [own, model] = there.parted.clone().expect("one of them writes");
@@ -243,7 +251,7 @@ fn the_model_answer_is_played_under_the_same_faults() {
     assert_eq!(there.run.scenario().interventions, state.run.run.scenario().interventions);
     assert_eq!(there.absent, []);
     // One cursor leads the other, whichever is moved.
-    let state = state.reduce(Action::Run(RunAction::End));
+    let state = state.reduce(Action::Run(RunAction::Move(Move::End)));
     let there = with_model(&state);
     assert_eq!(there.cursors, [state.run.run.end(), there.run.end()]);
     let beyond = state.clone().reduce(Action::SeekModel(there.run.end() + 1));
@@ -251,7 +259,7 @@ fn the_model_answer_is_played_under_the_same_faults() {
     let state = state.reduce(Action::SeekModel(0));
     assert_eq!((state.run.cursor, with_model(&state).cursors), (0, [0, 0]));
     // It stays beside the run when that changes, and goes when the text is the model's.
-    let state = state.reduce(Action::Run(RunAction::Undo));
+    let state = state.reduce(Action::Run(RunAction::Edit(Edit::Undo)));
     assert_eq!(with_model(&state).run.scenario().interventions, []);
     assert_eq!(typed(&state, template("2pc")).drawing, Drawing::Messages);
 }

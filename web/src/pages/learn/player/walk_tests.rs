@@ -4,6 +4,7 @@ use coordinator_engine::scenario::LIBRARY;
 use coordinator_learn::{judge, run};
 
 use super::*;
+use crate::run::store::Edit;
 use crate::widgets::menu::tests::random_actions::{check_run, logged, walks};
 
 #[test]
@@ -15,7 +16,7 @@ fn any_sequence_of_controls_leaves_an_attempt_that_renders_and_is_restored() {
 
         for _ in 0..24 {
             let action = match random.below(12) {
-                0 => Action::Open { link: first.clone().into(), play: false },
+                0 => Action::Edit(Edit::Open { link: first.clone().into(), play: false }),
                 _ => random.player_action(&state),
             };
             state = state.reduce(logged(action));

@@ -9,7 +9,7 @@ use crate::{
     editor::shown_at::shown_at,
     pages::programs::grading::TaskReport,
     platform::{media::reduced_motion, runner::Error},
-    run::store::{Action as RunAction, Playback},
+    run::store::{Action as RunAction, Move, Playback, Transport},
 };
 
 /// The place at which a solution fails.
@@ -80,9 +80,9 @@ impl State {
         }
         let (run, handler) = (&played.state.run, played.state.cursor);
         if run.goes_wrong() && handler < shown_at(run) {
-            played.apply(RunAction::Play);
+            played.apply(RunAction::Transport(Transport::Play));
         } else {
-            played.apply(RunAction::Home);
+            played.apply(RunAction::Move(Move::Home));
             Rc::make_mut(&mut played.state).playback = Playback::Playing { until: Some(handler) };
         }
     }
@@ -93,7 +93,7 @@ impl State {
         };
         failure.shows_cause = !failure.shows_cause;
         if failure.shows_cause && !played.state.shows_outcome() {
-            played.apply(RunAction::End);
+            played.apply(RunAction::Move(Move::End));
         }
     }
 

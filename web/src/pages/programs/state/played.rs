@@ -20,7 +20,9 @@ use crate::{
     routes,
     run::{
         model::{labels, run::Run},
-        store::{Action as RunAction, Acts, Notice, State as RunState},
+        store::{
+            Action as RunAction, Acts, Move, Notice, State as RunState, Transport, ViewChange,
+        },
     },
 };
 
@@ -69,10 +71,10 @@ impl Played {
     fn tick(&mut self, steps: u32) {
         let left = shown_at(&self.state.run).saturating_sub(self.state.cursor);
         if (1..=steps).contains(&left) {
-            self.apply(RunAction::Tick(left));
-            self.apply(RunAction::Pause);
+            self.apply(RunAction::Transport(Transport::Tick(left)));
+            self.apply(RunAction::Transport(Transport::Pause));
         } else {
-            self.apply(RunAction::Tick(steps));
+            self.apply(RunAction::Transport(Transport::Tick(steps)));
         }
     }
 
@@ -139,7 +141,7 @@ impl State {
         self.play(source, link)?;
         if let Some(played) = self.played.as_mut().filter(|it| it.state.run.goes_wrong()) {
             explain(&played.state.run);
-            played.apply(RunAction::Seek(shown_at(&played.state.run)));
+            played.apply(RunAction::Move(Move::Seek(shown_at(&played.state.run))));
         }
         Ok(())
     }
@@ -150,7 +152,7 @@ impl State {
         let link = link.and_then(|link| parse(link).ok());
         self.played = link.map(|link| {
             let mut played = Played::new(&link, judged.source);
-            played.apply(RunAction::Seek(link.cursor.unwrap_or(0)));
+            played.apply(RunAction::Move(Move::Seek(link.cursor.unwrap_or(0))));
             played
         });
     }
@@ -166,11 +168,12 @@ impl State {
         }
 
         if reduced_motion() {
-            played
-                .apply(RunAction::Seek(link.cursor.unwrap_or_else(|| shown_at(&played.state.run))));
+            played.apply(RunAction::Move(Move::Seek(
+                link.cursor.unwrap_or_else(|| shown_at(&played.state.run)),
+            )));
         } else {
-            played.apply(RunAction::Seek(0));
-            played.apply(RunAction::Play);
+            played.apply(RunAction::Move(Move::Seek(0)));
+            played.apply(RunAction::Transport(Transport::Play));
         }
 
         self.played = Some(played);
@@ -182,7 +185,7 @@ impl State {
     pub(super) fn act(&mut self, action: RunAction) {
         let refusal = self.refusal();
         let Some(played) = &mut self.played else { return };
-        if let RunAction::Tick(steps) = action {
+        if let RunAction::Transport(Transport::Tick(steps)) = action {
             played.tick(steps);
             return;
         }
@@ -193,10 +196,10 @@ impl State {
             return;
         }
 
-        played.apply(RunAction::Pause);
-        played.apply(RunAction::CloseMenu);
+        played.apply(RunAction::Transport(Transport::Pause));
+        played.apply(RunAction::View(ViewChange::CloseMenu));
         match refusal {
-            Some(why) => played.apply(RunAction::Complain(why.into())),
+            Some(why) => played.apply(RunAction::View(ViewChange::Complain(why.into()))),
             None => self.wanted = Some(after),
         }
     }
@@ -268,10 +271,10 @@ mod tests {
         let mut played = Played::new(&Link::parse("m2").unwrap(), "".into());
         let violation = shown_at(&played.state.run);
         assert!(violation < played.state.run.end());
-        played.apply(RunAction::Play);
+        played.apply(RunAction::Transport(Transport::Play));
         played.tick(u32::from(u16::MAX));
         assert_eq!((played.state.cursor, played.state.is_playing()), (violation, false));
-        played.apply(RunAction::Play);
+        played.apply(RunAction::Transport(Transport::Play));
         played.tick(1);
         assert!(played.state.cursor > violation);
     }

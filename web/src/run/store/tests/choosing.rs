@@ -8,21 +8,27 @@ use super::*;
 const CHECKOUT: ProcessId = ProcessId(0);
 
 fn menu() -> Action {
-    Action::OpenMenu(MenuRequest::new(Selection::Process(P1), 0, 0))
+    Action::View(ViewChange::OpenMenu(MenuRequest::new(Selection::Process(P1), 0, 0)))
 }
 
 #[test]
 fn choosing_pauses_and_only_a_run_that_was_playing_goes_on() {
-    let crash = Action::Intervene(Fault::Crash(P1));
-    let vote = Action::SetVote(P1, WorkOutcome::Refused);
+    let crash = Action::Edit(Edit::Intervene(Fault::Crash(P1)));
+    let vote = Action::Edit(Edit::SetVote(P1, WorkOutcome::Refused));
 
     for was_playing in [true, false] {
-        let start = if was_playing { Action::Play } else { Action::Pause };
-        let choosing =
-            after(open("2pc-commit"), [Action::Seek(19), start, menu(), Action::Release]);
+        let start = if was_playing {
+            Action::Transport(Transport::Play)
+        } else {
+            Action::Transport(Transport::Pause)
+        };
+        let choosing = after(
+            open("2pc-commit"),
+            [Action::Move(Move::Seek(19)), start, menu(), Action::Transport(Transport::Release)],
+        );
         assert!(!choosing.is_playing());
 
-        for choice in [crash.clone(), vote.clone(), Action::Dismiss] {
+        for choice in [crash.clone(), vote.clone(), Action::View(ViewChange::Dismiss)] {
             assert_eq!(after(choosing.clone(), [choice]).playback.goes_on(), was_playing);
         }
     }
@@ -30,27 +36,35 @@ fn choosing_pauses_and_only_a_run_that_was_playing_goes_on() {
 
 #[test]
 fn a_run_that_has_played_to_its_end_plays_its_repair() {
-    let restart = || Action::Intervene(Fault::Recover(CHECKOUT));
+    let restart = || Action::Edit(Edit::Intervene(Fault::Recover(CHECKOUT)));
     let blocked = open("2pc-coordinator-crash");
-    let last = Action::Seek(blocked.run.end() - 1);
+    let last = Action::Move(Move::Seek(blocked.run.end() - 1));
 
-    let ended =
-        after(blocked.clone(), [last, Action::Play, Action::Tick(1), menu(), Action::CloseMenu]);
+    let ended = after(
+        blocked.clone(),
+        [
+            last,
+            Action::Transport(Transport::Play),
+            Action::Transport(Transport::Tick(1)),
+            menu(),
+            Action::View(ViewChange::CloseMenu),
+        ],
+    );
     assert!(ended.shows_outcome() && after(ended, [restart()]).is_playing());
-    assert!(!after(blocked, [Action::End, restart()]).is_playing());
+    assert!(!after(blocked, [Action::Move(Move::End), restart()]).is_playing());
 }
 
 #[test]
 fn a_crash_or_a_partition_after_the_end_rewinds_and_loses_a_message() {
     for name in ["2pc-commit", "paxos-commit-happy", "saga-completed", "kv-lost-update"] {
-        let ended = after(open(name), [Action::End]);
+        let ended = after(open(name), [Action::Move(Move::End)]);
         let receivers: ProcessSet =
             ended.run.trace.messages.iter().map(|message| message.to).collect();
 
         for fault in
             receivers.into_iter().flat_map(|id| [Fault::Crash(id), isolation(&ended.run, id)])
         {
-            let broken = after(ended.clone(), [Action::Intervene(fault)]);
+            let broken = after(ended.clone(), [Action::Edit(Edit::Intervene(fault))]);
             assert!(caption(&broken).starts_with("Back to "), "{name}: {fault:?}");
             assert_ne!(delivered(&broken), delivered(&ended), "{name}: {fault:?}");
         }
@@ -66,20 +80,31 @@ fn delivered(state: &State) -> Vec<MessageRef> {
 #[test]
 fn an_exercise_neither_rewinds_nor_removes_its_own_faults() {
     let exercise = |name| Rc::new(State { rules: Rules::new(None, true), ..(*open(name)).clone() });
-    let crash = || Action::Intervene(Fault::Crash(P2));
+    let crash = || Action::Edit(Edit::Intervene(Fault::Crash(P2)));
 
-    assert_eq!(after(exercise("2pc-commit"), [Action::End, crash()]).cursor, 40);
-    assert_eq!(labels(&after(exercise("2pc-lost-vote"), [Action::Seek(4), crash()])).len(), 2);
+    assert_eq!(after(exercise("2pc-commit"), [Action::Move(Move::End), crash()]).cursor, 40);
+    assert_eq!(
+        labels(&after(exercise("2pc-lost-vote"), [Action::Move(Move::Seek(4)), crash()])).len(),
+        2
+    );
 }
 
 #[test]
 fn a_lost_vote_keeps_a_later_partition_and_its_repair() {
     let state = open("2pc-commit");
-    let cut = Action::Intervene(isolation(&state.run, ProcessId(3)));
-    let state = after(state, [Action::Seek(26), cut, Action::End, Action::Intervene(Fault::Heal)]);
+    let cut = Action::Edit(Edit::Intervene(isolation(&state.run, ProcessId(3))));
+    let state = after(
+        state,
+        [
+            Action::Move(Move::Seek(26)),
+            cut,
+            Action::Move(Move::End),
+            Action::Edit(Edit::Intervene(Fault::Heal)),
+        ],
+    );
 
-    let drop = Action::Intervene(Fault::Drop(MessageRef::new(P1, CHECKOUT, 1)));
-    let state = after(state, [Action::Seek(19), drop]);
+    let drop = Action::Edit(Edit::Intervene(Fault::Drop(MessageRef::new(P1, CHECKOUT, 1))));
+    let state = after(state, [Action::Move(Move::Seek(19)), drop]);
     assert_eq!(
         labels(&state),
         [
@@ -94,7 +119,13 @@ fn a_lost_vote_keeps_a_later_partition_and_its_repair() {
 #[test]
 fn repeating_a_later_fault_shows_it_or_moves_it() {
     let crash_at = |state, cursor| {
-        after(state, [Action::Seek(cursor), Action::Intervene(Fault::Crash(CHECKOUT))])
+        after(
+            state,
+            [
+                Action::Move(Move::Seek(cursor)),
+                Action::Edit(Edit::Intervene(Fault::Crash(CHECKOUT))),
+            ],
+        )
     };
 
     let same = crash_at(crash_at(open("2pc-commit"), 26), 26);
@@ -104,9 +135,12 @@ fn repeating_a_later_fault_shows_it_or_moves_it() {
 
 #[test]
 fn a_replay_hides_the_outcome_until_it_is_reached_again() {
-    let replay = after(open("2pc-commit"), [Action::End, Action::Home, Action::NextPhase]);
+    let replay = after(
+        open("2pc-commit"),
+        [Action::Move(Move::End), Action::Move(Move::Home), Action::Move(Move::NextPhase)],
+    );
     assert!(!replay.shows_outcome());
-    assert!(after(replay, [Action::End, Action::Seek(4)]).shows_outcome());
+    assert!(after(replay, [Action::Move(Move::End), Action::Move(Move::Seek(4))]).shows_outcome());
 }
 
 #[test]
@@ -114,6 +148,9 @@ fn another_run_closes_the_editor_of_a_store() {
     use crate::run::model::panel::{Column, Panel};
 
     let link = Box::new(Link::new(entry("kv-write-skew").unwrap().scenario()));
-    let actions = [Action::ShowPanel(Panel::Setup.number()), Action::Open { link, play: false }];
+    let actions = [
+        Action::View(ViewChange::ShowPanel(Panel::Setup.number())),
+        Action::Edit(Edit::Open { link, play: false }),
+    ];
     assert_eq!(after(open("kv-lost-update"), actions).column(), Column::Story);
 }

@@ -4,8 +4,8 @@ use super::*;
 
 #[test]
 fn another_protocol_says_which_faults_it_has_no_place_for() {
-    let crash = Action::Intervene(Fault::Crash(ProcessId(0)));
-    let state = after(open("2pc-commit"), [Action::Seek(8), crash]);
+    let crash = Action::Edit(Edit::Intervene(Fault::Crash(ProcessId(0))));
+    let state = after(open("2pc-commit"), [Action::Move(Move::Seek(8)), crash]);
     let carry = |name: &str| {
         let protocol = ProtocolId::named(name).expect("it is in the registry");
         edit(&state, |draft| *draft = draft.carried_to(protocol))
@@ -25,7 +25,7 @@ fn another_protocol_says_which_faults_it_has_no_place_for() {
 fn edit(state: &State, change: impl FnOnce(&mut Draft)) -> Action {
     let edited = edited(state.run.scenario(), change);
     let scenario = edited.draft.build().expect("it is valid");
-    Action::Edit(Box::new(scenario), edited.left_out.into())
+    Action::Edit(Edit::Change(Box::new(scenario), edited.left_out.into()))
 }
 
 /// p2's vote is lost, and then the coordinator crashes, both by hand.
@@ -38,9 +38,9 @@ fn a_loss_and_a_crash(lost: MessageRef) -> Rc<State> {
     let sent = state.run.trace.message(lost).expect("it is sent");
     let cursor = state.run.trace.messages[sent.index()].sent_in + 1;
     let acts = [
-        Action::Seek(cursor),
-        Action::Intervene(Fault::Drop(lost)),
-        Action::Intervene(Fault::Crash(ProcessId(0))),
+        Action::Move(Move::Seek(cursor)),
+        Action::Edit(Edit::Intervene(Fault::Drop(lost))),
+        Action::Edit(Edit::Intervene(Fault::Crash(ProcessId(0)))),
     ];
     after(state, acts)
 }
@@ -94,7 +94,7 @@ fn an_earlier_fault_keeps_the_later_ones_that_can_happen_and_names_the_others() 
     let crash = |process| {
         after(
             a_lost_vote_and_a_crash(),
-            [Action::Seek(4), Action::Intervene(Fault::Crash(process))],
+            [Action::Move(Move::Seek(4)), Action::Edit(Edit::Intervene(Fault::Crash(process)))],
         )
     };
     assert_eq!(
@@ -112,14 +112,21 @@ fn an_earlier_fault_keeps_the_later_ones_that_can_happen_and_names_the_others() 
 #[test]
 fn what_is_planned_for_later_is_said_in_passing() {
     let when = Trigger::BeforeWrite { process: P1, nth: 1 };
-    let state = after(open("2pc-commit"), [Action::Plan(when, Fault::Crash(P1))]);
+    let state = after(open("2pc-commit"), [Action::Edit(Edit::Plan(when, Fault::Crash(P1)))]);
     let words = state.notice.clone().expect("it is said").words;
     assert!(words.starts_with("Scheduled for step "), "{words}");
-    assert_eq!(after(state.clone(), [Action::Forget("else".into())]).notice, state.notice);
-    assert_eq!(after(state, [Action::Forget(words)]).notice, None);
-    let refused = after(open("2pc-commit"), [Action::Intervene(Fault::Recover(P1))]);
+    assert_eq!(
+        after(state.clone(), [Action::View(ViewChange::Forget("else".into()))]).notice,
+        state.notice
+    );
+    assert_eq!(after(state, [Action::View(ViewChange::Forget(words))]).notice, None);
+    let refused = after(open("2pc-commit"), [Action::Edit(Edit::Intervene(Fault::Recover(P1)))]);
     let why = refused.notice.clone().expect("it is up").words;
-    assert_eq!(after(refused.clone(), [Action::Forget(why)]).notice, refused.notice, "it stays");
+    assert_eq!(
+        after(refused.clone(), [Action::View(ViewChange::Forget(why))]).notice,
+        refused.notice,
+        "it stays"
+    );
 }
 
 #[test]

@@ -38,7 +38,13 @@ impl Random {
         if let Some(message) = self.pick(in_flight(run, cursor)) {
             faults.extend(MessageFault::ALL.map(|fault| fault.of(message.named())));
         }
-        after(state.clone(), [Action::Seek(cursor), Action::Intervene(self.pick(faults).unwrap())])
+        after(
+            state.clone(),
+            [
+                Action::Move(Move::Seek(cursor)),
+                Action::Edit(Edit::Intervene(self.pick(faults).unwrap())),
+            ],
+        )
     }
 }
 
@@ -115,7 +121,10 @@ fn a_message_in_the_picture_is_never_received_after_a_fault_that_stops_it() {
         for fault in
             [Fault::Drop(message.named()), Fault::Crash(message.to), isolation(run, message.to)]
         {
-            let broken = after(state.clone(), [Action::Seek(cursor), Action::Intervene(fault)]);
+            let broken = after(
+                state.clone(),
+                [Action::Move(Move::Seek(cursor)), Action::Edit(Edit::Intervene(fault))],
+            );
             let trace = &broken.run.trace;
             let fate = trace.messages[trace.message(message.named()).unwrap().index()].fate;
             assert!(!matches!(fate, Fate::Received(_)), "{}: {fault:?}", broken.address());
@@ -143,13 +152,16 @@ fn a_message_in_the_picture_is_never_received_after_a_fault_that_stops_it() {
 fn dropping(state: Rc<State>, named: MessageRef, from_end: bool) -> Rc<State> {
     let fault = Fault::Drop(named);
     if !from_end {
-        return after(state, [Action::Intervene(fault)]);
+        return after(state, [Action::Edit(Edit::Intervene(fault))]);
     }
 
     let trace = &state.run.trace;
     let cursor =
         state.run.timeline.stop_in_flight(&trace.messages[trace.message(named).unwrap().index()]);
-    after(state, [Action::End, Action::InjectAt { cursor, fault, play: false }])
+    after(
+        state,
+        [Action::Move(Move::End), Action::Edit(Edit::InjectAt { cursor, fault, play: false })],
+    )
 }
 
 #[test]
@@ -168,7 +180,7 @@ fn two_drops_at_one_stop_give_the_same_run_in_either_order() {
         let one = *random.pick(&messages).unwrap();
         let other = *random.pick(messages.iter().filter(|named| **named != one)).unwrap();
         let result = |first, second, from_end| {
-            let start = after(state.clone(), [Action::Seek(stop)]);
+            let start = after(state.clone(), [Action::Move(Move::Seek(stop))]);
             let end = dropping(dropping(start, first, from_end), second, from_end);
             (labels(&end), Verdict::at(&end.run.trace, end.run.end()).decisions)
         };
@@ -189,8 +201,10 @@ fn no_action_removes_a_fault_silently() {
         for round in 0..6 {
             let voter = random.pick(state.run.trace.setup.workers()).unwrap();
             let next = match round {
-                4 => after(state.clone(), [Action::SetVote(voter, WorkOutcome::Refused)]),
-                5 => after(state.clone(), [Action::Remove(0)]),
+                4 => {
+                    after(state.clone(), [Action::Edit(Edit::SetVote(voter, WorkOutcome::Refused))])
+                }
+                5 => after(state.clone(), [Action::Edit(Edit::Remove(0))]),
                 _ => random.fault(&state),
             };
 
@@ -215,7 +229,10 @@ fn the_offered_repairs_leave_nobody_waiting() {
     for (state, mut random) in sample(&[Family::TwoPhase, Family::PaxosCommit, Family::Saga]) {
         let mut state = (0..3).fold(state, |state, _| random.fault(&state));
         while let Some((label, repair)) = random.pick(repairs_at(&state.run, state.run.end())) {
-            let repaired = after(state.clone(), [Action::End, Action::Intervene(repair)]);
+            let repaired = after(
+                state.clone(),
+                [Action::Move(Move::End), Action::Edit(Edit::Intervene(repair))],
+            );
             assert_ne!(repaired.run, state.run, "{label}: {}", state.address());
             state = repaired;
         }
@@ -240,5 +257,8 @@ fn the_offered_repairs_leave_nobody_waiting() {
 #[test]
 fn a_new_note_does_not_pause_playback() {
     let state = open("2pc-commit");
-    assert!(after(state.clone(), [Action::Play, noted(&state, &[4])]).is_playing());
+    assert!(
+        after(state.clone(), [Action::Transport(Transport::Play), noted(&state, &[4])])
+            .is_playing()
+    );
 }

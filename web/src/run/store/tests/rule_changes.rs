@@ -45,7 +45,7 @@ fn marks(state: &State, kind: RuleMarkKind) -> Vec<String> {
 }
 
 fn blocked() -> Rc<State> {
-    after(open("2pc-coordinator-crash"), [Action::End])
+    after(open("2pc-coordinator-crash"), [Action::Move(Move::End)])
 }
 
 #[test]
@@ -63,7 +63,8 @@ fn a_blocked_run_marks_the_rule_that_was_cut_short_and_the_one_that_waits() {
 
 #[test]
 fn a_line_is_lit_by_its_effects_and_for_those_who_follow_it() {
-    let votes = after(open("2pc-abort"), [Action::NextPhase, Action::NextPhase]);
+    let votes =
+        after(open("2pc-abort"), [Action::Move(Move::NextPhase), Action::Move(Move::NextPhase)]);
     assert_eq!(
         marks(&votes, RuleMarkKind::Acts),
         [
@@ -82,7 +83,7 @@ fn a_choice_keeps_the_faults_rewinds_to_the_first_difference_and_can_be_undone()
     assert_eq!(caption(&rewound), "Back to just before the new rule matters.");
     assert_eq!(rewound.before_rule_change(), Some(&before.run));
 
-    let shown = after(rewound, [Action::Tick(1)]);
+    let shown = after(rewound, [Action::Transport(Transport::Tick(1))]);
     assert_eq!(
         marks(&shown, RuleMarkKind::Acts),
         ["Prepared: The decision is overdue. Now: all three databases"]
@@ -92,13 +93,13 @@ fn a_choice_keeps_the_faults_rewinds_to_the_first_difference_and_can_be_undone()
         "This run aborts. With the correct rule, it blocks."
     );
 
-    let undone = after(shown, [Action::Undo]);
+    let undone = after(shown, [Action::Edit(Edit::Undo)]);
     assert_eq!((&undone.run, undone.cursor), (&before.run, before.cursor));
 }
 
 #[test]
 fn a_rule_that_the_run_never_reaches_moves_nothing() {
-    let before = after(open("2pc-commit"), [Action::NextPhase]);
+    let before = after(open("2pc-commit"), [Action::Move(Move::NextPhase)]);
     let changed = chosen(&before, "Abort alone");
     assert_eq!((changed.cursor, changed.is_playing()), (before.cursor, false));
 
@@ -119,8 +120,9 @@ fn the_original_crash_survives_other_changes_undo_and_a_reload() {
     assert_eq!(report(&wrong).headline, "Your run blocked. Now it commits.");
 
     let second = chosen(&wrong, "Vote YES, then log");
-    let undone = after(second.clone(), [Action::Undo]);
-    let reloaded = after(State::new(&wrong.link()).into(), [Action::Resume(wrong.visit().into())]);
+    let undone = after(second.clone(), [Action::Edit(Edit::Undo)]);
+    let reloaded =
+        after(State::new(&wrong.link()).into(), [Action::Edit(Edit::Resume(wrong.visit().into()))]);
     assert_eq!(report(&reloaded).headline, report(&wrong).headline);
     for state in [second, undone, reloaded] {
         assert_eq!(corrected(&state).code(), "2pc-coordinator-crash");
@@ -130,8 +132,8 @@ fn the_original_crash_survives_other_changes_undo_and_a_reload() {
 #[test]
 fn a_fault_after_a_change_does_not_move_the_earlier_crash() {
     let wrong = chosen(&blocked(), "Send COMMIT, then log");
-    let restart = Action::Intervene(Fault::Recover(ProcessId(0)));
-    let restarted = after(wrong, [Action::End, restart]);
+    let restart = Action::Edit(Edit::Intervene(Fault::Recover(ProcessId(0))));
+    let restarted = after(wrong, [Action::Move(Move::End), restart]);
 
     // Checkout crashed before it had logged a decision.
     let correct = corrected(&restarted);
@@ -148,7 +150,10 @@ fn a_side_effect_leaves_with_its_mistake_unless_it_came_in_a_link() {
     let mut changed = choices.map(|choice| after(start.clone(), [Action::choose_rule(choice)]));
     let wrong = changed.find(|state| reads(state)).expect("a mistake needs a READ vote");
 
-    let crashed = after(wrong.clone(), [Action::Seek(9), Action::Intervene(Fault::Crash(P1))]);
+    let crashed = after(
+        wrong.clone(),
+        [Action::Move(Move::Seek(9)), Action::Edit(Edit::Intervene(Fault::Crash(P1)))],
+    );
     assert!(!reads(&corrected(&crashed)));
     assert!(!reads(&chosen(&wrong, "Abort alone")));
     assert!(reads(&corrected(&State::new(&wrong.link()).into())));
@@ -185,8 +190,13 @@ fn a_copy_that_reaches_a_busy_service_can_be_delivered_after_its_step() {
         assert!(sentence.contains("too early") && sentence.contains("Payment"), "{sentence}");
         assert!(!state.run.is_violated());
 
-        let later =
-            after(state, [Action::End, Action::InjectAt { cursor, fault: delay, play: false }]);
+        let later = after(
+            state,
+            [
+                Action::Move(Move::End),
+                Action::Edit(Edit::InjectAt { cursor, fault: delay, play: false }),
+            ],
+        );
         assert!(EarlyCopy::of(&later.run.trace).is_none());
         later.run.clone()
     };
@@ -204,8 +214,10 @@ fn a_copy_that_reaches_a_busy_service_can_be_delivered_after_its_step() {
 
 #[test]
 fn the_report_warns_of_harm_that_waits_for_a_restart() {
-    let crashed =
-        after(open("2pc-commit"), [Action::Seek(19), Action::Intervene(Fault::Crash(P2))]);
+    let crashed = after(
+        open("2pc-commit"),
+        [Action::Move(Move::Seek(19)), Action::Edit(Edit::Intervene(Fault::Crash(P2)))],
+    );
     let details = report(&chosen(&crashed, "Vote YES, then log")).details;
     let warning = "But “Vote YES, then log” is a mistake. If Payment crashes and then restarts";
     assert!(details.starts_with("The crash moves") && details.contains(warning), "{details}");
@@ -255,13 +267,18 @@ fn only_a_change_of_the_rules_that_undo_reverts_is_reported() {
     let there_and_back =
         chosen(&chosen(&blocked(), "Wait, and ask nobody"), "Keep sending INQUIRY to Checkout");
     assert!(there_and_back.before_rule_change().is_some());
-    assert_eq!(after(there_and_back, [Action::Undo, Action::Undo]).before_rule_change(), None);
+    assert_eq!(
+        after(there_and_back, [Action::Edit(Edit::Undo), Action::Edit(Edit::Undo)])
+            .before_rule_change(),
+        None
+    );
 
     let shop = open("checkout");
     let sold_out =
         shop.run.scenario().draft().with_option("stock", 0).build().expect("it is valid");
     assert_eq!(
-        after(shop, [Action::Edit(Box::new(sold_out), [].into())]).before_rule_change(),
+        after(shop, [Action::Edit(Edit::Change(Box::new(sold_out), [].into()))])
+            .before_rule_change(),
         None
     );
 }
@@ -270,7 +287,9 @@ fn only_a_change_of_the_rules_that_undo_reverts_is_reported() {
 fn an_orchestrator_waits_for_the_pivot_at_the_line_that_never_gives_up() {
     let text = "protocol: saga-orchestrated\npivot: 2\nretriable-from: 3\nat tick 1: crash s2";
     let state = Rc::new(State::new(&Link::new(Scenario::from_text(text).expect("it is valid"))));
-    let at = |cursor| marks(&after(state.clone(), [Action::Seek(cursor)]), RuleMarkKind::Waits);
+    let at = |cursor| {
+        marks(&after(state.clone(), [Action::Move(Move::Seek(cursor))]), RuleMarkKind::Waits)
+    };
 
     let waits: Vec<_> = (0..=state.run.end()).flat_map(at).collect();
     assert!(
@@ -289,7 +308,7 @@ fn a_decision_that_nobody_is_told_has_a_reason_too() {
 
 #[test]
 fn a_run_without_a_sheet_shows_its_story_in_place_of_the_tab() {
-    let rules = || Action::ShowPanel(Column::Rules.details().number());
+    let rules = || Action::View(ViewChange::ShowPanel(Column::Rules.details().number()));
     assert_eq!(after(open("saga-refused"), [rules()]).column(), Column::Rules);
     assert_eq!(after(open("kv-lost-update"), [rules()]).column(), Column::Story);
 }
@@ -307,5 +326,5 @@ fn the_page_expects_a_sheet_exactly_where_there_is_one() {
 fn the_first_run_gains_its_reasons_when_their_code_arrives() {
     let first = Rc::new(State::first_visit(false));
     assert!(first.run.firings().is_none());
-    assert!(after(first, [Action::Enable(Acts::ALL)]).run.firings().is_some());
+    assert!(after(first, [Action::View(ViewChange::Enable(Acts::ALL))]).run.firings().is_some());
 }

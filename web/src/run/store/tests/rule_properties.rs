@@ -106,7 +106,7 @@ fn changing_a_rule_and_changing_it_back_restores_the_run() {
 #[test]
 fn the_outcome_that_is_quoted_for_the_old_rule_is_that_of_undo() {
     for case in cases() {
-        let undone = after(case.changed.clone(), [Action::Undo]);
+        let undone = after(case.changed.clone(), [Action::Edit(Edit::Undo)]);
         let report = report(&case.changed);
         assert_eq!(panes(&report), [undone.run.digest, case.changed.run.digest], "{}", case.name());
         if Ending::of_run(&undone.run.trace) != Ending::of_run(&case.changed.run.trace) {

@@ -6,25 +6,28 @@ use super::*;
 
 #[test]
 fn an_action_on_something_that_the_run_lacks_is_ignored() {
-    let state = after(open("2pc-commit"), [Action::Seek(5), Action::Play]);
+    let state = after(
+        open("2pc-commit"),
+        [Action::Move(Move::Seek(5)), Action::Transport(Transport::Play)],
+    );
     let gone = ProcessId(4);
     let link = MenuRequest::new(Selection::Link(P1, gone), 0, 0);
     let cut = Fault::Cut { from: ProcessSet::one(P1), to: ProcessSet::one(gone), both_ways: true };
-    let inject = |cursor, fault| Action::InjectAt { cursor, fault, play: true };
+    let inject = |cursor, fault| Action::Edit(Edit::InjectAt { cursor, fault, play: true });
 
     for action in [
-        Action::OpenMenu(link.clone()),
-        Action::OpenFaultMenu(FaultButton::Partition, link),
-        Action::Select(Selection::Process(gone)),
-        Action::Select(Selection::Message(MessageId(500))),
-        Action::ShowPast(Some(gone)),
-        Action::Intervene(cut),
-        Action::Plan(Trigger::Tick(50), Fault::Drop(MessageRef::new(P1, gone, 1))),
+        Action::View(ViewChange::OpenMenu(link.clone())),
+        Action::View(ViewChange::OpenFaultMenu(FaultButton::Partition, link)),
+        Action::View(ViewChange::Select(Selection::Process(gone))),
+        Action::View(ViewChange::Select(Selection::Message(MessageId(500)))),
+        Action::View(ViewChange::ShowPast(Some(gone))),
+        Action::Edit(Edit::Intervene(cut)),
+        Action::Edit(Edit::Plan(Trigger::Tick(50), Fault::Drop(MessageRef::new(P1, gone, 1)))),
         inject(9, Fault::Crash(gone)),
         inject(state.run.end() + 1, Fault::Crash(P1)),
-        Action::SetVote(gone, WorkOutcome::Refused),
-        Action::Remove(0),
-        Action::Switch(7),
+        Action::Edit(Edit::SetVote(gone, WorkOutcome::Refused)),
+        Action::Edit(Edit::Remove(0)),
+        Action::Edit(Edit::Switch(7)),
     ] {
         assert!(Rc::ptr_eq(&state.clone().reduce(action.clone()), &state), "{action:?}");
     }
@@ -37,11 +40,14 @@ fn a_process_stays_selected_only_if_its_id_keeps_its_meaning() {
         Draft::new(protocol, participants).build().unwrap()
     };
     let start = Rc::new(State::new(&Link::new(paxos(2))));
-    let larger = Action::Edit(Box::new(paxos(3)), Rc::default());
+    let larger = Action::Edit(Edit::Change(Box::new(paxos(3)), Rc::default()));
     let setup = Run::of(&paxos(3)).trace.setup;
 
     for process in start.run.trace.setup.ids() {
-        let select = [Action::Select(Selection::Process(process)), Action::TogglePast];
+        let select = [
+            Action::View(ViewChange::Select(Selection::Process(process))),
+            Action::View(ViewChange::TogglePast),
+        ];
         let state = after(start.clone(), select).reduce(larger.clone());
 
         let is_same = setup.name(process) == start.run.trace.setup.name(process);

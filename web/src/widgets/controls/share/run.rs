@@ -7,7 +7,7 @@ use super::{ShareDialog, SharedLink, embed::EmbedRun, homework::Homework, reveal
 use crate::{
     hooks::use_address,
     platform::worker::WorkerHandle,
-    run::store::{Action, Dispatch, State},
+    run::store::{Dispatch, State, ViewChange},
     widgets::controls::export_formats::ExportFormats,
 };
 
@@ -27,7 +27,7 @@ pub(crate) fn ShareRun(DialogProps { state, worker }: &DialogProps) -> Html {
     let task_url = use_state_eq(|| None::<String>);
     let onclose = {
         let dispatch = dispatch.clone();
-        Callback::from(move |_: Event| dispatch.dispatch(Action::ShowDialog(None)))
+        Callback::from(move |_: Event| dispatch.dispatch(ViewChange::ShowDialog(None)))
     };
 
     let (run, url) = (&state.run, use_address::whole_address(state));

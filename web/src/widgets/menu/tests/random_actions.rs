@@ -30,7 +30,10 @@ use crate::{
         diagram::Size,
         model::{at_cursor::AtCursor, search_state::supported},
         picture::Room,
-        store::{Action, Dispatch, FaultButton, MenuRequest, Selection, State},
+        store::{
+            Action, Dispatch, Edit, FaultButton, MenuRequest, Move, Selection, State, Transport,
+            ViewChange,
+        },
     },
     widgets::{
         menu::{Act, Group, Page, breakable::Breakable, groups, of_button},
@@ -122,17 +125,25 @@ impl Random {
         let cursor = self.cursor(shown);
 
         Some(match self.below(13) {
-            0 | 1 => Action::OpenMenu(self.request(shown)),
-            2 => Action::Select(self.request(shown).target),
-            3 => Action::ShowPast(Some(self.process(shown))),
-            4 => Action::SetVote(self.process(shown), WorkOutcome::Refused),
-            5 => Action::Remove(self.below(shown.run.scenario().interventions.len())),
-            6 => Action::Seek(cursor),
-            7 => self.pick(&[Action::TogglePast, Action::Follow, Action::Play, Action::Tick(5)])?,
-            8 => Action::OpenFaultMenu(self.pick(&FaultButton::ALL)?, self.request(shown)),
+            0 | 1 => Action::View(ViewChange::OpenMenu(self.request(shown))),
+            2 => Action::View(ViewChange::Select(self.request(shown).target)),
+            3 => Action::View(ViewChange::ShowPast(Some(self.process(shown)))),
+            4 => Action::Edit(Edit::SetVote(self.process(shown), WorkOutcome::Refused)),
+            5 => Action::Edit(Edit::Remove(self.below(shown.run.scenario().interventions.len()))),
+            6 => Action::Move(Move::Seek(cursor)),
+            7 => self.pick(&[
+                Action::View(ViewChange::TogglePast),
+                Action::Move(Move::Follow),
+                Action::Transport(Transport::Play),
+                Action::Transport(Transport::Tick(5)),
+            ])?,
+            8 => Action::View(ViewChange::OpenFaultMenu(
+                self.pick(&FaultButton::ALL)?,
+                self.request(shown),
+            )),
             9 => {
                 let turn = Turns::of(&shown.run.trace)?.given_to(self.process(shown), cursor)?;
-                Action::TakeTurn { turn: Box::new(turn), play: true }
+                Action::Edit(Edit::TakeTurn { turn: Box::new(turn), play: true })
             }
             10 => self.entry(button_menu(shown, cursor, FaultButton::ALL[cursor as usize % 6]))?,
             _ => {
@@ -144,18 +155,21 @@ impl Random {
 
     /// Returns an action of a player: one of its picture, its transport or its history.
     pub(crate) fn player_action(&mut self, shown: &State) -> Action {
-        use Action::{
-            CloseMenu, Dismiss, End, Home, NextMarker, NextPhase, Pause, PrevMarker, PrevPhase,
-            Redo, Restart, StepBack, StepOn, TogglePlay, Undo,
+        use Move::{
+            End, Home, NextMarker, NextPhase, PrevMarker, PrevPhase, Restart, StepBack, StepOn,
         };
 
         let of_picture = if self.below(3) > 0 { self.picture_action(shown) } else { None };
         of_picture.unwrap_or_else(|| {
-            let more = Action::Continue { play: false };
-            self.one([
-                CloseMenu, Dismiss, End, Home, NextMarker, NextPhase, Pause, PrevMarker, PrevPhase,
-                Redo, Restart, StepBack, StepOn, TogglePlay, Undo, more,
-            ])
+            let moves = [
+                End, Home, NextMarker, NextPhase, PrevMarker, PrevPhase, Restart, StepBack, StepOn,
+            ];
+            let edits = [Edit::Redo, Edit::Undo, Edit::Continue { play: false }];
+            let mut actions = Vec::from(moves.map(Action::Move));
+            actions.extend(edits.map(Action::Edit));
+            actions.extend([Transport::Pause, Transport::Toggle].map(Action::Transport));
+            actions.extend([ViewChange::CloseMenu, ViewChange::Dismiss].map(Action::View));
+            self.one(actions)
         })
     }
 

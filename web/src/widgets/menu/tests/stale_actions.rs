@@ -6,7 +6,7 @@ use coordinator_engine::scenario::{Link, entry};
 use yew::Reducible as _;
 
 use super::random_actions::{Random, check_run, kinds, logged};
-use crate::run::store::{Action, State};
+use crate::run::store::{Action, Edit, State};
 
 /// A run with more processes than any of [`kinds`].
 const LARGE: &str = "paxos-commit-happy";
@@ -24,7 +24,7 @@ fn after(state: Rc<State>, action: Action) -> Rc<State> {
 fn actions_from_the_previous_run_leave_a_state_that_renders() {
     let mut links: Vec<_> = kinds().map(|(_, link)| link).collect();
     links.push(Link::new(entry(LARGE).unwrap().scenario()));
-    let open = |link: &Link| Action::Open { link: Box::new(link.clone()), play: false };
+    let open = |link: &Link| Action::Edit(Edit::Open { link: Box::new(link.clone()), play: false });
     let mut random = Random(1);
 
     for (place, first) in links.iter().enumerate() {
@@ -32,9 +32,11 @@ fn actions_from_the_previous_run_leave_a_state_that_renders() {
 
         for second in links.iter().take(place) {
             let mut state = start.clone();
-            let edit = Action::Edit(Box::new(second.scenario.clone()), Rc::default());
+            let edit = Action::Edit(Edit::Change(Box::new(second.scenario.clone()), Rc::default()));
             let there = random.pick(&[open(second), edit]).unwrap();
-            let back = random.pick(&[open(first), Action::Undo, Action::Switch(0)]).unwrap();
+            let back = random
+                .pick(&[open(first), Action::Edit(Edit::Undo), Action::Edit(Edit::Switch(0))])
+                .unwrap();
 
             for switch in [there, back] {
                 let shown = state.clone();

@@ -7,6 +7,7 @@ use coordinator_protocols::num::bounded;
 use yew::Reducible as _;
 
 use super::*;
+use crate::run::store::{Edit, Move};
 use crate::run::{
     model::system::{Change, Family, Variants},
     store::Acts,
@@ -72,7 +73,9 @@ fn faults(state: &State) -> Vec<Entry> {
         let Some(Act::Do(action)) = &entry.act else { return false };
         matches!(
             **action,
-            Action::Intervene(_) | Action::Plan(..) | Action::InjectAt { .. } | Action::SetVote(..)
+            Action::Edit(
+                Edit::Intervene(_) | Edit::Plan(..) | Edit::InjectAt { .. } | Edit::SetVote(..)
+            )
         )
     });
     entries
@@ -92,7 +95,7 @@ fn no_fault_in_a_menu_reaches_the_limit_on_steps() {
         let mut random = Random(seed);
         for _ in 0..cases.unwrap_or(CASES) {
             let cursor = bounded(random.below(run.run.end() as usize + 1));
-            let state = run.clone().reduce(Action::Seek(cursor));
+            let state = run.clone().reduce(Action::Move(Move::Seek(cursor)));
             let entries = faults(&state);
 
             // The kind is drawn first, or the many entries of messages would crowd out the others.
@@ -111,7 +114,7 @@ fn no_fault_in_a_menu_reaches_the_limit_on_steps() {
 #[cfg_attr(playground, ignore)]
 fn work_that_always_fails_never_reaches_the_limit_on_steps() {
     for run in default_runs() {
-        let state = run.clone().reduce(Action::Seek(run.run.end() / 2));
+        let state = run.clone().reduce(Action::Move(Move::Seek(run.run.end() / 2)));
         for entry in faults(&state).iter().filter(|entry| entry.id == "fail-always") {
             assert_ends(&state, entry);
         }

@@ -11,7 +11,7 @@ use crate::{
     platform::{focus, media::reduced_motion},
     run::{
         model::{history::History, run::Run},
-        store::{Action, Dispatch, RuleReport, State, Trail},
+        store::{Dispatch, Edit, RuleReport, State, Trail, ViewChange},
     },
     widgets::window::{is_wide, show_picture},
 };
@@ -65,7 +65,7 @@ fn Report(props: &ReportProps) -> Html {
             </p>
             <div {onclick}>
                 if origin.is_some() {
-                    <button type="button" class="plain" onclick={dispatch.on_click(Action::Return)}>{ "Back to your run" }</button>
+                    <button type="button" class="plain" onclick={dispatch.on_click(Edit::Return)}>{ "Back to your run" }</button>
                 } else if let Some(shown) = report.and_then(|report| report.demonstration.clone()) {
                     <button type="button" class="primary" onclick={watch(shown, dispatch)}>{ "Watch it break" }</button>
                 }
@@ -73,7 +73,7 @@ fn Report(props: &ReportProps) -> Html {
                     <a {href}>{ "Side by side" }</a>
                 }
                 if previous.is_some() && origin.is_none() {
-                    <button type="button" class="plain" onclick={dispatch.on_click(Action::Undo)}>{ "Undo" }</button>
+                    <button type="button" class="plain" onclick={dispatch.on_click(Edit::Undo)}>{ "Undo" }</button>
                 }
             </div>
         </div>
@@ -87,14 +87,14 @@ fn watch(shown: Demonstration, dispatch: &Dispatch) -> Callback<MouseEvent> {
         // If the focus were rescued from the button later, that would scroll the picture away again.
         focus::give_first(".rule-report");
         let link = Link::new(shown.scenario.clone()).into();
-        dispatch.dispatch(Action::Detour { link, play: !reduced_motion(), twins: None });
+        dispatch.dispatch(Edit::Detour { link, play: !reduced_motion(), twins: None });
         show_picture();
 
         // On a phone, the report has now left the screen.
         if let Some(sentence) = &shown.notice
             && !is_wide()
         {
-            dispatch.dispatch(Action::Say(sentence.as_str().into()));
+            dispatch.dispatch(ViewChange::Say(sentence.as_str().into()));
         }
     })
 }

@@ -15,7 +15,7 @@ use crate::{
     },
     run::{
         model::{labels, run::Run},
-        store::{Action, Dispatch},
+        store::{Action, Dispatch, Edit, Move, ViewChange},
     },
     widgets::controls::{
         icon::{Icon, IconButton},
@@ -65,7 +65,7 @@ fn shrink(run: &Run, dispatch: &Dispatch, worker: &WorkerHandle) -> Callback<Mou
     Callback::from(move |_| {
         let request = Request::Shrink { link: Link::new(of.clone()).code() };
         let (of, dispatch) = (of.clone(), dispatch.clone());
-        dispatch.dispatch(Action::Say("Minimising the fault list…".into()));
+        dispatch.dispatch(ViewChange::Say("Minimising the fault list…".into()));
         let answered = move |answer: Answer| dispatch.dispatch(shrunk(&of, answer));
         worker.ask(&request, Callback::from(answered));
     })
@@ -76,14 +76,14 @@ fn shrunk(of: &Scenario, answer: Answer) -> Action {
         Ok(Reply::Shrunk(shrunk)) => match crate::routes::link::parse(&shrunk.link) {
             Ok(link) => {
                 let (of, to) = (of.clone().into(), link.scenario.into());
-                return Action::Shrunk { of, to, words: shrunk.sentence.into() };
+                return Action::Edit(Edit::Shrunk { of, to, words: shrunk.sentence.into() });
             }
             Err(error) => error.to_string(),
         },
         Ok(Reply::Failed(why)) | Err(why) => why,
         Ok(_) => Unread::Garbled.to_string(),
     };
-    Action::Complain(labels::sentence(&why).into())
+    Action::View(ViewChange::Complain(labels::sentence(&why).into()))
 }
 
 fn fault(run: &Run, place: usize, dispatch: &Dispatch) -> Html {
@@ -97,7 +97,7 @@ fn fault(run: &Run, place: usize, dispatch: &Dispatch) -> Html {
         run.trace.refused.iter().find(|refusal| usize::from(refusal.intervention) == place);
 
     // The button is removed with its fault, so move the focus to the list.
-    let remove = dispatch.on_click(Action::Remove(place)).reform(|event| {
+    let remove = dispatch.on_click(Edit::Remove(place)).reform(|event| {
         focus::give_first("#faults");
         event
     });
@@ -110,7 +110,7 @@ fn fault(run: &Run, place: usize, dispatch: &Dispatch) -> Html {
                     <p class="remark">{ narrate::refused(&run.trace, refused) }</p>
                 }
                 if let Some(step) = run.step_of(place) {
-                    <button type="button" class="plain" onclick={dispatch.on_click(Action::Seek(step + 1))}>
+                    <button type="button" class="plain" onclick={dispatch.on_click(Move::Seek(step + 1))}>
                         { format!("Go to step {}", step + 1) }
                     </button>
                 }

@@ -12,7 +12,7 @@ use crate::{
     platform::{focus, media::reduced_motion, worker::WorkerHandle},
     run::{
         model::{panel::Column, run::Run},
-        store::{Action, Dispatch},
+        store::{Action, Dispatch, Edit, Move, Transport, ViewChange},
     },
     widgets::{
         controls::{
@@ -85,17 +85,19 @@ fn on_script(props: &Choices) -> Callback<Submitted> {
 fn running(dispatch: &Dispatch) -> Dispatch {
     let dispatch = dispatch.clone();
     Dispatch::Pane(Callback::from(move |action| {
-        let Action::Edit(scenario, left_out) = action else { return dispatch.dispatch(action) };
+        let Action::Edit(Edit::Change(scenario, left_out)) = action else {
+            return dispatch.dispatch(action);
+        };
         focus::give_first(".play-button");
-        dispatch.dispatch(Action::ShowPanel(Column::Story.details().number()));
+        dispatch.dispatch(ViewChange::ShowPanel(Column::Story.details().number()));
 
         if reduced_motion() {
             // Moving the cursor after the edit would clear its notice about dropped faults.
-            dispatch.dispatch(Action::End);
-            dispatch.dispatch(Action::Edit(scenario, left_out));
+            dispatch.dispatch(Move::End);
+            dispatch.dispatch(Edit::Change(scenario, left_out));
         } else {
-            dispatch.dispatch(Action::Replace(scenario, left_out));
-            dispatch.dispatch(Action::Play);
+            dispatch.dispatch(Edit::Replace(scenario, left_out));
+            dispatch.dispatch(Transport::Play);
         }
         show_picture();
     }))

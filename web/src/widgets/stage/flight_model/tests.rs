@@ -17,7 +17,7 @@ use crate::{
             system::{Change, Family},
         },
         picture::Room,
-        store::{Action, Acts, MessageFault, Rules, State},
+        store::{Action, Acts, Edit, MessageFault, Move, Rules, State},
     },
     widgets::stage::{Arrangement, Content},
 };
@@ -147,9 +147,12 @@ impl Random {
             faults.extend(MessageFault::ALL.map(|fault| fault.of(message.named())));
         }
 
-        let refusal = Action::SetVote(self.pick(setup.workers()).unwrap(), WorkOutcome::Refused);
-        let action = self.pick(faults.into_iter().map(Action::Intervene).chain([refusal])).unwrap();
-        state.reduce(Action::Seek(at.cursor)).reduce(action)
+        let refusal =
+            Action::Edit(Edit::SetVote(self.pick(setup.workers()).unwrap(), WorkOutcome::Refused));
+        let action = self
+            .pick(faults.into_iter().map(|it| Action::Edit(Edit::Intervene(it))).chain([refusal]))
+            .unwrap();
+        state.reduce(Action::Move(Move::Seek(at.cursor))).reduce(action)
     }
 }
 
@@ -370,9 +373,9 @@ fn the_name_of_a_lost_message_does_not_lie_on_an_open_wire_instead_of_its_own() 
     let start = named("course-9-3");
     let sent = start.trace.messages.iter().rfind(|it| it.name == "PRE-COMMIT").unwrap().sent_in;
     let [from, to] = [[0, 1], [2, 3]].map(|ids| ids.into_iter().map(ProcessId).collect());
-    let cut = Action::Intervene(Fault::Cut { from, to, both_ways: true });
+    let cut = Action::Edit(Edit::Intervene(Fault::Cut { from, to, both_ways: true }));
     let state = Rc::new(State::new(&Link::new(start.scenario().clone())));
-    let run = state.reduce(Action::Seek(sent + 1)).reduce(cut).run.clone();
+    let run = state.reduce(Action::Move(Move::Seek(sent + 1))).reduce(cut).run.clone();
 
     let mut names = 0;
     for room in [(372, 260), (372, 280), (372, 350)] {

@@ -27,7 +27,9 @@ fn isolation(trace: &Trace, id: ProcessId) -> Fault {
 }
 
 fn inject(state: &Rc<State>, place: usize, cursor: u32, fault: Fault) -> Rc<State> {
-    state.clone().reduce(Action::In(place, RunAction::InjectAt { cursor, fault, play: false }))
+    state
+        .clone()
+        .reduce(Action::In(place, RunAction::Edit(Edit::InjectAt { cursor, fault, play: false })))
 }
 
 #[test]
@@ -161,7 +163,8 @@ fn a_change_of_size_and_back_gives_the_same_runs() {
 
 #[test]
 fn a_link_whose_origins_are_cut_short_gets_a_notice() {
-    let url = with_two_origins().reduce(Action::All(RunAction::Home)).address().to_string();
+    let url =
+        with_two_origins().reduce(Action::All(RunAction::Move(Move::Home))).address().to_string();
     let start = url.find("origins=").expect("it has two");
     for end in (start + 1..url.len()).step_by(7).chain(url.rfind(',')) {
         assert!(open(&url[..end]).notice.is_some(), "{}", &url[..end]);
@@ -182,7 +185,7 @@ fn a_pane_without_the_refusal_of_another_says_so() {
     let state = of("2pc-abort,3pc-commit");
     assert!(state.panes[1].difference.as_ref().is_some_and(|why| why.contains("does not refuse")));
 
-    let refuse = RunAction::SetVote(ProcessId(2), WorkOutcome::Refused);
+    let refuse = RunAction::Edit(Edit::SetVote(ProcessId(2), WorkOutcome::Refused));
     let state = of("2pc-commit,saga-orchestrated").reduce(Action::In(1, refuse));
     assert_eq!(outcomes(&state), ["aborted", "compensated"]);
 }
