@@ -95,7 +95,10 @@ fn Fold(props: &FoldProps) -> Html {
 }
 
 /// Returns a submit handler that starts or stops the job.
-pub(crate) fn on_submit(request: Option<&Request>, job: &JobHandle) -> Callback<SubmitEvent> {
+pub(crate) fn on_submit<R: Request>(
+    request: Option<&R>,
+    job: &JobHandle<R>,
+) -> Callback<SubmitEvent> {
     let (request, job) = (request.cloned(), job.clone());
     Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
@@ -113,7 +116,7 @@ pub(crate) fn grade_progress(words: Option<Html>) -> Html {
 }
 
 /// Renders the button that starts or stops the job.
-pub(crate) fn start_button(request: Option<&Request>, job: &JobHandle) -> Html {
+pub(crate) fn start_button<R: Request>(request: Option<&R>, job: &JobHandle<R>) -> Html {
     let is_running = job.job.is_running();
     html! {
         <button type="submit" class={(!is_running).then_some("primary")} disabled={!is_running && request.is_none()}>
@@ -266,10 +269,12 @@ mod tests {
         scenario::{Draft, Link},
     };
     use coordinator_lab::TEMPLATES;
-    use coordinator_worker::messages::Reply;
+    use coordinator_worker::{
+        JobQueue,
+        messages::{Reply, request},
+    };
 
     use super::*;
-    use crate::widgets::menu::tests::random_actions::replies;
 
     #[test]
     fn the_greatest_size_is_the_last_that_a_search_accepts() {
@@ -278,8 +283,8 @@ mod tests {
         let is_refused = |size| {
             let mut settings = SearchSettings { states: Some(1), ..first_search() };
             settings.budget.all_votes = false;
-            let request = Request::Check { link: Link::new(run(size)).code(), settings };
-            matches!(replies(request).last(), Some(Reply::Failed(why)) if why.contains("processes"))
+            let request = request::Check { link: Link::new(run(size)).code(), settings };
+            matches!(JobQueue::replies(request).last(), Some(Reply::Failed(why)) if why.contains("processes"))
         };
 
         let (_, most) = searchable_sizes(&run(3));

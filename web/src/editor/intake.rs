@@ -7,8 +7,8 @@ use std::{cell::RefCell, rc::Rc};
 
 use coordinator_input::FenceError;
 use coordinator_worker::{
-    input::Destination,
-    messages::{Reply, Request},
+    input::{Destination, Imported},
+    messages::request,
 };
 use gloo_events::{EventListener, EventListenerOptions, EventListenerPhase};
 use wasm_bindgen::JsCast as _;
@@ -24,10 +24,7 @@ use super::{
 };
 use crate::{
     hooks::{use_pasted_link::follow, use_worker::use_worker},
-    platform::{
-        files, handover,
-        worker::{Answer, WorkerHandle},
-    },
+    platform::{files, handover, worker::WorkerHandle},
     routes,
     run::model::labels,
     widgets::elsewhere,
@@ -149,15 +146,13 @@ fn button(found: &Misplaced, worker: &WorkerHandle, receiver: &Receiver) -> Html
 pub(crate) fn open_run(name: &str, text: &str, worker: &WorkerHandle, send: &Callback<Command>) {
     let subject = if name.is_empty() { "The run" } else { name }.to_owned();
     let send = send.clone();
-    let answered = move |answer: Answer| match answer {
-        Ok(Reply::Read(link)) => follow(&routes::fragment_of(&link)),
-        Ok(Reply::Failed(why) | Reply::Misplaced { why, .. }) | Err(why) => {
+    worker.fetch(request::Read { name: name.into(), text: text.into() }, move |read| match read {
+        Ok(Imported::Run(link)) => follow(&routes::fragment_of(&link)),
+        Ok(Imported::Misplaced { why, .. }) | Err(why) => {
             let words = labels::sentence(&format!("{subject} cannot be opened: {why}"));
             send.emit(Command::Say(words.into()));
         }
-        Ok(_) => {}
-    };
-    worker.ask(&Request::Read { name: name.into(), text: text.into() }, Callback::from(answered));
+    });
 }
 
 /// Returns a whole text in its clean form. If it belongs in another view, shows the notice and

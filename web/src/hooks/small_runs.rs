@@ -92,13 +92,15 @@ mod tests {
         task::{Context, Poll, Waker},
     };
 
-    use coordinator_engine::scenario::{Draft, entry, first_run};
+    use coordinator_engine::scenario::{Draft, Link, entry, first_run};
     use coordinator_explain::compare::as_variant;
     use coordinator_protocols::protocol::ProcessId;
-    use coordinator_worker::{JobQueue, messages::Request};
+    use coordinator_worker::{
+        JobQueue,
+        messages::{Request, request},
+    };
 
     use super::*;
-    use crate::hooks::use_crash_map::read;
 
     fn at_once<T>(future: impl Future<Output = T>) -> T {
         match pin!(future).poll(&mut Context::from_waker(Waker::noop())) {
@@ -107,8 +109,9 @@ mod tests {
         }
     }
 
-    fn ask_worker(request: Request) -> coordinator_worker::messages::Reply {
-        JobQueue::default().hear(1, request, 0.0).expect("it is answered at once").1
+    fn ask_worker<R: Request>(request: R) -> R::Output {
+        let result = JobQueue::replies(request).remove(0).result();
+        result.expect("it is answered at once").expect("it is valid")
     }
 
     fn library_run(id: &str) -> Rc<Run> {
@@ -124,8 +127,8 @@ mod tests {
                 [false, true].map(|restart| MapQuery::adding(run.clone(), ProcessId(0), restart));
 
             for query in adding.into_iter().chain(MapQuery::moving(&run)) {
-                let expected = read(Ok(ask_worker(query.request())));
-                assert!(is_small(&query.run) && expected.is_ok(), "{id}");
+                let expected = Ok(ask_worker(query.request()).0.into());
+                assert!(is_small(&query.run), "{id}");
                 assert_eq!(at_once(crash_map(&query, async || true)), Ok(expected), "{id}");
             }
         }
@@ -133,11 +136,10 @@ mod tests {
 
     #[test]
     fn the_page_and_the_worker_find_the_same_safeguard() {
-        use coordinator_worker::safeguard::{of_reply, request};
-
         for id in ["saga-events-outbox", "saga-duplicate", "2pc-commit"] {
             let run = library_run(id);
-            let expected = of_reply(&ask_worker(request(run.scenario())));
+            let link = Link::new(run.scenario().clone()).code();
+            let expected = ask_worker(request::Safeguard { link });
             assert_eq!(at_once(safeguard(run.scenario(), async || true)), Ok(expected), "{id}");
         }
     }

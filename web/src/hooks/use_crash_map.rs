@@ -2,22 +2,19 @@
 
 use std::rc::{Rc, Weak};
 
-use coordinator_engine::scenario::Scenario;
+use coordinator_engine::scenario::{Link, Scenario};
 use coordinator_explain::story::{CrashMap, CrashMapError, MovedCrash};
 use coordinator_protocols::protocol::ProcessId;
 use coordinator_worker::{
-    crash_map,
-    messages::{Reply, Request},
+    crash_map::Crash,
+    messages::{Json, request},
 };
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use super::small_runs::{self, Unfinished};
 use crate::{
-    platform::{
-        tasks,
-        worker::{Answer, WorkerHandle},
-    },
+    platform::{tasks, worker::WorkerHandle},
     run::model::run::Run,
 };
 
@@ -53,12 +50,14 @@ impl MapQuery {
     }
 
     /// Returns the worker's request for this map.
-    pub(super) fn request(&self) -> Request {
-        let name = self.run.trace.setup.name(self.process);
-        self.moved.as_ref().map_or_else(
-            || crash_map::request(self.run.scenario(), name, self.restart),
-            |moved| crash_map::request_moved(moved.from.scenario()),
-        )
+    pub(super) fn request(&self) -> request::CrashMap {
+        let (run, crash) = if let Some(moved) = &self.moved {
+            (&moved.from, Crash::Moved)
+        } else {
+            let process = self.run.trace.setup.name(self.process).into();
+            (&self.run, Crash::Added { process, restart: self.restart })
+        };
+        request::CrashMap { link: Link::new(run.scenario().clone()).code(), crash }
     }
 
     /// Returns the run of the moment after `step` in this query's map.
@@ -76,19 +75,6 @@ pub(crate) type MapResult = Result<Rc<CrashMap>, String>;
 /// Starts computing a map, and passes the result to the callback.
 pub(crate) type MapSource = Callback<(MapQuery, Callback<MapResult>)>;
 
-/// Returns the map in the worker's answer.
-pub(super) fn read(answer: Answer) -> MapResult {
-    match answer {
-        Ok(Reply::CrashMap { json }) => parse(&json),
-        Ok(Reply::Failed(why)) | Err(why) => Err(why),
-        Ok(_) => Err("the background worker sent an unexpected reply".into()),
-    }
-}
-
-fn parse(json: &str) -> MapResult {
-    serde_json::from_str(json).map(Rc::new).map_err(|error| error.to_string())
-}
-
 /// Returns the source for runs that the worker can replay. The worker starts with the first
 /// request.
 #[hook]
@@ -103,7 +89,7 @@ pub(crate) fn use_worker_maps() -> MapSource {
         }
 
         let worker = worker.borrow().clone();
-        worker.ask(&query.request(), done.reform(read));
+        worker.fetch(query.request(), move |result| done.emit(result.map(|Json(map)| map.into())));
     })
 }
 
@@ -179,7 +165,8 @@ mod tests {
                 |step| serde_json::json!({ "step": step, "result": "blocked", "outcome": "" });
             let moments: Vec<_> = steps.iter().map(moment).collect();
             let map = serde_json::json!({ "process": "C", "restart": false, "stride": stride, "moments": moments });
-            checked(parse(&map.to_string()).expect("it is a map"), &Run::first()).is_ok()
+            checked(serde_json::from_value(map).map(Rc::new).expect("it is a map"), &Run::first())
+                .is_ok()
         };
         assert!(is_accepted(2, &[1, 3, 39]));
         for (stride, steps) in

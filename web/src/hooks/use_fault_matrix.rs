@@ -1,14 +1,15 @@
 //! Computes the fault matrix, cell by cell, on a worker pool.
 
-use std::collections::VecDeque;
-
 use coordinator_engine::explore::fault_matrix::FaultClass;
-use coordinator_worker::messages::Request;
+use coordinator_worker::messages::request;
 use yew::prelude::*;
 
 use crate::{
     platform::worker::pool::{PoolHandle, PoolNews},
-    run::model::fault_matrix::{FaultMatrix, Filled, News},
+    run::model::{
+        fault_matrix::{FaultMatrix, News},
+        job::JobState,
+    },
 };
 
 /// The memory limit per search, in MiB.
@@ -42,31 +43,30 @@ impl FaultMatrixHandle {
     pub(crate) fn start(&self) {
         let cells = &self.table.cells;
         let is_full = self.table.done() == cells.len();
-        let is_left = |place: &usize| is_full || !matches!(cells[*place], Filled::Done(_));
+        let is_left = |place: &usize| is_full || !matches!(cells[*place], JobState::Done(_));
 
         let width = FaultClass::ALL.len();
         let rows = FaultMatrix::display_order().into_iter();
         let places = rows.flat_map(|row| row * width..(row + 1) * width);
 
         self.table.dispatch(News::Begun);
-        self.fill(places.filter(is_left).map(request).collect());
+        self.fill(places.filter(is_left));
     }
 
     /// Checks one cell.
     pub(crate) fn start_one(&self, place: usize) {
-        self.fill(VecDeque::from([request(place)]));
+        self.fill([place].into_iter());
     }
 
-    fn fill(&self, cells: VecDeque<(usize, Request)>) {
+    fn fill(&self, places: impl Iterator<Item = usize>) {
         let dispatcher = self.table.dispatcher();
-        let on_news = Callback::from(move |news| {
+        self.pool.start(places.map(cell), move |news| {
             dispatcher.dispatch(match news {
                 PoolNews::Taken(place) => News::Taken(place),
                 PoolNews::Heard(place, answer) => News::Heard(place, answer),
                 PoolNews::Ended => News::Ended,
             });
         });
-        self.pool.start(cells, on_news);
     }
 
     /// Stops the workers, keeping the finished cells.
@@ -77,9 +77,9 @@ impl FaultMatrixHandle {
 }
 
 /// Builds the request for the cell at index `place`.
-fn request(place: usize) -> (usize, Request) {
+fn cell(place: usize) -> (usize, request::Cell) {
     let (row, class) = FaultMatrix::place(place);
     let variant = row.variant.into();
     let class = class.id().into();
-    (place, Request::Cell { variant, class, memory: MEMORY_OF_A_CELL })
+    (place, request::Cell { variant, class, memory: MEMORY_OF_A_CELL })
 }

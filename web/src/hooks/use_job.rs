@@ -5,12 +5,12 @@ use std::{
     rc::{Rc, Weak},
 };
 
-use coordinator_worker::messages::{Request, Ticket};
+use coordinator_worker::messages::{AnyReply, AnyRequest, Reply, Request, Ticket};
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
 use crate::{
-    platform::worker::{Answer, WorkerHandle},
+    platform::worker::WorkerHandle,
     run::model::job::{Job, News},
 };
 
@@ -31,9 +31,13 @@ impl PartialEq for LongJob {
 
 impl LongJob {
     /// Starts a job, cancelling any job in progress.
-    pub(crate) fn start(&self, request: &Request, answered: Callback<Answer>) {
+    pub(crate) fn start<R: Request>(&self, request: R, answered: impl Fn(Reply<R>) + 'static) {
+        self.send(&request.into(), Callback::from(move |reply: AnyReply| answered(reply.decode())));
+    }
+
+    fn send(&self, request: &AnyRequest, answered: Callback<AnyReply>) {
         let slot = Rc::downgrade(&self.0);
-        let on_answer = Callback::from(move |answer: Answer| {
+        let on_answer = Callback::from(move |answer: AnyReply| {
             answered.emit(answer);
 
             // Deferred, because this runs inside the worker's own message handler.
@@ -42,7 +46,7 @@ impl LongJob {
         });
 
         let worker = WorkerHandle::default();
-        let ticket = worker.ask(request, on_answer);
+        let ticket = worker.send(request, on_answer);
         *self.0.borrow_mut() = Some((worker, ticket));
     }
 
@@ -74,28 +78,26 @@ fn terminate_if_idle(slot: &Weak<WorkerSlot>) {
 
 /// A handle for starting, stopping and observing a long job.
 #[derive(Clone, PartialEq)]
-pub(crate) struct JobHandle {
+pub(crate) struct JobHandle<R: Request> {
     /// The state of the job.
-    pub(crate) job: UseReducerHandle<Job>,
+    pub(crate) job: UseReducerHandle<Job<R>>,
     runner: LongJob,
 }
 
 /// Creates a job handle.
 #[hook]
-pub(crate) fn use_job() -> JobHandle {
+pub(crate) fn use_job<R: Request>() -> JobHandle<R> {
     let job = use_reducer(Job::default);
     let runner = (*use_memo((), |()| LongJob::default())).clone();
     JobHandle { job, runner }
 }
 
-impl JobHandle {
+impl<R: Request> JobHandle<R> {
     /// Starts a job, cancelling any job in progress.
-    pub(crate) fn start(&self, request: &Request) {
+    pub(crate) fn start(&self, request: &R) {
         let dispatcher = self.job.dispatcher();
         dispatcher.dispatch(News::Asked(request.clone()));
-
-        let on_answer = Callback::from(move |answer| dispatcher.dispatch(News::Heard(answer)));
-        self.runner.start(request, on_answer);
+        self.runner.start(request.clone(), move |reply| dispatcher.dispatch(News::Heard(reply)));
     }
 
     /// Discards the result.
@@ -109,4 +111,24 @@ impl JobHandle {
             self.job.dispatch(News::Withdrawn);
         }
     }
+}
+
+/// Returns the result of a short request, once `worker` has answered it. The result of an earlier
+/// request is never returned.
+#[hook]
+pub(crate) fn use_answer<R: Request>(
+    worker: &WorkerHandle,
+    request: Option<R>,
+) -> Option<Result<R::Output, String>> {
+    let latest = use_state(|| None::<(R, Result<R::Output, String>)>);
+    let (worker, setter) = (worker.clone(), latest.setter());
+    use_effect_with(request.clone(), move |request| {
+        if let Some(request) = request.clone() {
+            worker
+                .fetch(request.clone(), move |result| setter.set(Some((request.clone(), result))));
+        }
+    });
+
+    let current = latest.as_ref().filter(|(asked, _)| Some(asked) == request.as_ref());
+    current.map(|(_, result)| result.clone())
 }

@@ -70,7 +70,7 @@ pub(crate) fn use_kept_matrix(matrix: &FaultMatrixHandle) {
         let kept = storage::read_in_tab(MATRIX).and_then(|text| unpack::<(String, Vec<_>)>(&text));
         let current = kept.filter(|(kept_build, _)| *kept_build == build);
         for (place, report) in current.into_iter().flat_map(|(_, reports)| reports) {
-            matrix.dispatch(News::Heard(place, Ok(Reply::Cell(report))));
+            matrix.dispatch(News::Heard(place, Reply::Done(report)));
         }
     });
 }

@@ -5,18 +5,18 @@
 
 use std::{cell::RefCell, rc::Rc};
 
-use coordinator_engine::{scenario::Scenario, simulate::simulate};
+use coordinator_engine::{
+    scenario::{Link, Scenario},
+    simulate::simulate,
+};
 use coordinator_explain::story::{self, Fix};
-use coordinator_worker::safeguard::{self, Safeguard};
+use coordinator_worker::{messages::request, safeguard::Safeguard};
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use super::small_runs::{self, Unfinished};
 use crate::{
-    platform::{
-        tasks,
-        worker::{Answer, WorkerHandle},
-    },
+    platform::{tasks, worker::WorkerHandle},
     run::model::run::Run,
 };
 
@@ -167,16 +167,14 @@ async fn search_in_page(run: Rc<Run>) {
 fn search_latest() {
     let Some(run) = SEARCHES.with_borrow_mut(Searches::begin) else { return };
     let worker = SEARCHES.with_borrow(|searches| searches.worker.clone());
-    let request = safeguard::request(&run);
+    let request = request::Safeguard { link: Link::new(run.clone()).code() };
 
-    let answered = move |answer: Answer| {
-        let found = answer.ok().as_ref().and_then(safeguard::of_reply);
+    worker.fetch(request, move |result| {
+        let found = result.ok().flatten();
         let waiting = SEARCHES.with_borrow_mut(|searches| searches.end(&run, found));
         waiting.iter().for_each(UseForceUpdateHandle::force_update);
         search_latest();
-    };
-
-    worker.ask(&request, answered.into());
+    });
 }
 
 #[cfg(test)]

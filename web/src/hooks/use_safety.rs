@@ -2,7 +2,7 @@
 
 use std::{cell::RefCell, rc::Rc};
 
-use coordinator_worker::messages::{Reply, Request, Unread};
+use coordinator_worker::messages::{Reply, request};
 use yew::prelude::*;
 
 use super::use_job::LongJob;
@@ -60,21 +60,13 @@ fn start(
     updates: UseReducerDispatcher<Session>,
     states: UseStateSetter<u32>,
 ) -> LongJob {
-    let request = Request::Check { link: search.link.clone(), settings: search.settings.clone() };
-    let on_answer = Callback::from(move |answer| {
-        let fail = |why| updates.dispatch(Update::Halted(search.clone(), Halt::Failed(why)));
-        match answer {
-            Ok(Reply::Progress(figures)) => states.set(figures.states),
-            Ok(Reply::Cases(_)) => {}
-            Ok(Reply::Checked(checked)) => {
-                updates.dispatch(Update::Finished(search.clone(), checked.into()));
-            }
-            Ok(Reply::Failed(why)) | Err(why) => fail(why),
-            Ok(_) => fail(Unread::Garbled.to_string()),
-        }
-    });
-
+    let request = request::Check { link: search.link.clone(), settings: search.settings.clone() };
     let job = LongJob::default();
-    job.start(&request, on_answer);
+    job.start(request, move |reply| match reply {
+        Reply::Progress(figures) => states.set(figures.states),
+        Reply::Partial(_) => {}
+        Reply::Done(checked) => updates.dispatch(Update::Finished(search.clone(), checked.into())),
+        Reply::Failed(why) => updates.dispatch(Update::Halted(search.clone(), Halt::Failed(why))),
+    });
     job
 }

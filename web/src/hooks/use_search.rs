@@ -1,7 +1,7 @@
 //! Runs the page's model check in a dedicated worker.
 
 use coordinator_engine::explore::{Change, SearchSettings};
-use coordinator_worker::messages::{Request, SmallerCase};
+use coordinator_worker::messages::{SmallerCase, request};
 use yew::prelude::*;
 
 use super::use_job::LongJob;
@@ -26,8 +26,8 @@ pub(crate) fn use_search() -> SearchHandle {
 impl SearchHandle {
     /// Starts a search, cancelling any search in progress.
     pub(crate) fn start(&self, link: String, settings: SearchSettings) {
-        let request = Request::Check { link: link.clone(), settings: settings.clone() };
-        self.begin(News::Asked(link, settings), &request);
+        let request = request::Check { link: link.clone(), settings: settings.clone() };
+        self.begin(News::Asked(link, settings), request);
     }
 
     /// Cancels any search in progress and asks a preset question. The page then starts each of its
@@ -39,7 +39,7 @@ impl SearchHandle {
 
     /// Starts the next search of the preset question.
     pub(crate) fn continue_preset(&self, link: String, settings: SearchSettings) {
-        self.begin(News::Continued, &Request::Check { link, settings });
+        self.begin(News::Continued, request::Check { link, settings });
     }
 
     /// Replaces the current search with a smaller case.
@@ -51,15 +51,14 @@ impl SearchHandle {
     }
 
     fn start_reduced(&self, link: String, settings: SearchSettings, changes: Vec<Change>) {
-        let request = Request::Check { link: link.clone(), settings: settings.clone() };
-        self.begin(News::Reduced(link, settings, changes), &request);
+        let request = request::Check { link: link.clone(), settings: settings.clone() };
+        self.begin(News::Reduced(link, settings, changes), request);
     }
 
-    fn begin(&self, news: News, request: &Request) {
+    fn begin(&self, news: News, request: request::Check) {
         let dispatcher = self.state.dispatcher();
         dispatcher.dispatch(news);
-        let on_answer = Callback::from(move |answer| dispatcher.dispatch(News::Heard(answer)));
-        self.job.start(request, on_answer);
+        self.job.start(request, move |reply| dispatcher.dispatch(News::Heard(reply)));
     }
 
     /// Searches for a run whose last fault occurs at a different point than in those found so far.

@@ -11,7 +11,7 @@ use coordinator_explain::{
     story::{SourceMark, SourceMarkKind},
 };
 use coordinator_learn::solution::MAX_SOURCE;
-use coordinator_worker::{input::Destination, messages::Request};
+use coordinator_worker::{input::Destination, messages::request};
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
@@ -116,14 +116,14 @@ fn use_check(state: &Store) {
     use_effect_with(state.check.is_pending().then(|| state.text.clone()), move |text| {
         let job = LongJob::default();
         let timers = text.clone().map(|text| {
-            let (job, request) = (job.clone(), Request::Design { source: text.to_string() });
+            let (job, request) = (job.clone(), request::Design { source: text.to_string() });
             let lasts = Action::Lasts(text.clone());
             let dispatcher = state.dispatcher();
             let heard =
                 dispatching(&state, move |answer| Action::Heard(text.clone(), Box::new(answer)));
             let rest = if state.is_edited { REST_MS } else { 0 };
             [
-                Timeout::new(rest, move || job.start(&request, heard)),
+                Timeout::new(rest, move || job.start(request, move |reply| heard.emit(reply))),
                 Timeout::new(rest + LONG_MS, move || dispatcher.dispatch(lasts)),
             ]
         });

@@ -21,6 +21,7 @@ use std::rc::Rc;
 
 use coordinator_lab::TEMPLATES;
 use coordinator_worker::input::Destination;
+use coordinator_worker::messages::request;
 use yew::prelude::*;
 
 use crate::{
@@ -64,7 +65,9 @@ pub(crate) fn LabLanguage() -> Html {
         Rc::unwrap_or_clone(Rc::new(State::load(&Browser)).reduce(opened))
     });
     let (send, player) = use_frame(&state, Some(&state.run));
-    let (checking, judging, weighing) = (use_job(), use_job(), use_job());
+    let checking = use_job::<request::Check>();
+    let judging = use_job::<request::Judge>();
+    let weighing = use_job::<request::Writes>();
 
     use_address(&state);
     use_stage(&state);
@@ -74,8 +77,8 @@ pub(crate) fn LabLanguage() -> Html {
     let hidden = state.document.problems.len() - document.problems.len();
     let to_edit = use_line_to_edit(&state);
 
-    use_found(&state, checking.job.found());
-    use_found(&state, judging.job.found());
+    use_found(&state, checking.job.state.output().and_then(|it| it.report.link.clone()));
+    use_found(&state, judging.job.state.output().and_then(|it| it.failure.as_ref()?.run.clone()));
 
     let requests = use_memo(
         (

@@ -14,7 +14,9 @@ use std::{
     sync::atomic::{AtomicU8, Ordering},
 };
 
-use coordinator_worker::messages::{Reply, Request, Ticket, WorkerKind, decode, encode};
+use coordinator_worker::messages::{
+    AnyReply, AnyRequest, Request, Ticket, WorkerKind, decode, encode,
+};
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{Event, MessageEvent, Worker, WorkerOptions, WorkerType};
@@ -29,9 +31,6 @@ const NO_START: &str =
 /// The error shown if the worker stops unexpectedly.
 const STOPPED: &str =
     "the background worker stopped. Try again or reload the page; your run is saved in the URL";
-
-/// The worker's reply, or an error message.
-pub(crate) type Answer = Result<Reply, String>;
 
 /// A shared handle to one worker of each kind.
 #[derive(Clone, Default)]
@@ -57,7 +56,7 @@ struct Requests {
     connection: Option<Connection>,
     /// Messages to post once the worker says that it is ready.
     unposted: Vec<JsValue>,
-    asked: Vec<(Ticket, Callback<Answer>)>,
+    asked: Vec<(Ticket, Callback<AnyReply>)>,
 }
 
 /// A running worker, which is terminated on drop.
@@ -77,9 +76,20 @@ impl Drop for Connection {
 }
 
 impl WorkerHandle {
+    /// Sends a request, whose caller needs only the result or the reason for a failure.
+    pub(crate) fn fetch<R: Request>(
+        &self,
+        request: R,
+        answered: impl Fn(Result<R::Output, String>) + 'static,
+    ) {
+        let heard =
+            move |reply: AnyReply| reply.decode::<R>().result().into_iter().for_each(&answered);
+        self.send(&request.into(), heard.into());
+    }
+
     /// Sends a request, starting the worker if necessary. `answered` receives every reply. Returns
     /// a ticket for [`WorkerHandle::stop`].
-    pub(crate) fn ask(&self, request: &Request, answered: Callback<Answer>) -> Ticket {
+    pub(crate) fn send(&self, request: &AnyRequest, answered: Callback<AnyReply>) -> Ticket {
         let ticket = self.0.last.get().wrapping_add(1).max(1);
         self.0.last.set(ticket);
 
@@ -111,7 +121,7 @@ impl WorkerHandle {
 
         let is_ready = requests.connection.as_ref().is_some_and(|connection| connection.ready);
         if is_ready {
-            requests.post(encode(0, &Request::Stop { ticket }));
+            requests.post(encode(0, &AnyRequest::Stop(ticket)));
         }
         is_ready
     }
@@ -179,9 +189,9 @@ fn hear(requests: &Rc<RefCell<Requests>>, event: &MessageEvent) {
         return supply(requests, file);
     }
 
-    match decode::<Reply>(&event.data()) {
+    match decode::<AnyReply>(&event.data()) {
         Err(unread) => fail(requests, &unread.to_string()),
-        Ok((_, Reply::Ready)) => {
+        Ok((_, AnyReply::Ready)) => {
             let mut requests = requests.borrow_mut();
             let unposted = core::mem::take(&mut requests.unposted);
             if let Some(connection) = &mut requests.connection {
@@ -199,7 +209,7 @@ fn hear(requests: &Rc<RefCell<Requests>>, event: &MessageEvent) {
                 place.map(|at| if last { asked.remove(at).1 } else { asked[at].1.clone() })
             };
             if let Some(asked) = asked {
-                asked.emit(Ok(reply));
+                asked.emit(reply);
             }
         }
     }
@@ -233,7 +243,7 @@ fn fail(requests: &Rc<RefCell<Requests>>, why: &str) {
         (requests.connection.take(), core::mem::take(&mut requests.asked))
     };
     for (_, answered) in asked {
-        answered.emit(Err(why.into()));
+        answered.emit(AnyReply::Failed(why.into()));
     }
     // This may run within one of the worker's own callbacks, which must outlive it.
     if let Some(connection) = connection {

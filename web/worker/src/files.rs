@@ -5,32 +5,31 @@ use coordinator_explain::export::Format;
 
 use crate::{
     design, input,
-    job_queue::{Response, parse_scenario},
-    messages::{Reply, Request, Ticket},
+    job_queue::{at_once, parse_scenario},
+    messages::{
+        AnyReply,
+        request::{self, FileRequest},
+    },
 };
 
 /// Returns the last reply to a request, and passes the earlier ones to `post`. `now` returns the
 /// time in milliseconds.
-pub(crate) fn hear(
-    ticket: Ticket,
-    request: Request,
+pub(crate) fn answer(
+    request: FileRequest,
     now: impl Fn() -> f64,
-    post: impl FnMut(Reply),
-) -> Response {
-    let result = match request {
-        Request::Stop { .. } => return None,
-        Request::Write { link, format } => write(&link, &format),
-        Request::Read { name, text } => input::read(&name, &text),
-        Request::CleanScript { text } => Ok(input::clean_script(&text)),
-        Request::Design { source } => Ok(design::answer(&source, now, post)),
-        _ => Err("this worker handles only files and designs".into()),
-    };
-    Some((ticket, result.unwrap_or_else(Reply::Failed)))
+    mut post: impl FnMut(AnyReply),
+) -> AnyReply {
+    match request {
+        FileRequest::Write(it) => at_once(it, write),
+        FileRequest::Read(it) => at_once(it, |it| input::read(&it.name, &it.text)),
+        FileRequest::CleanScript(it) => at_once(it, |it| Ok(input::clean_script(&it.text))),
+        FileRequest::Design(it) => design::answer(&it.source, now, |it| post(it.encode())).encode(),
+    }
 }
 
-fn write(link: &str, format: &str) -> Result<Reply, String> {
-    let scenario = parse_scenario(link)?;
+fn write(request::Write { link, format }: request::Write) -> Result<String, String> {
+    let scenario = parse_scenario(&link)?;
     let format =
-        Format::named(format).ok_or_else(|| format!("unknown export format `{format}`"))?;
-    Ok(Reply::Written(format.write(&simulate(&scenario))))
+        Format::named(&format).ok_or_else(|| format!("unknown export format `{format}`"))?;
+    Ok(format.write(&simulate(&scenario)))
 }

@@ -6,7 +6,19 @@ use coordinator_learn::solution::Language;
 use coordinator_protocols::protocol::Level;
 use serde::{Deserialize, Serialize};
 
-use crate::messages::Reply;
+/// The content of a text that a user imports as a run.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Imported {
+    /// The link of the run.
+    Run(String),
+    /// Another kind of input.
+    Misplaced {
+        /// A sentence fragment that names the kind.
+        why: String,
+        /// The place that opens the text.
+        destination: Destination,
+    },
+}
 
 /// A page or view of the site that opens some kinds of input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,13 +65,13 @@ impl Destination {
     }
 }
 
-/// Answers [`Request::Read`](crate::messages::Request::Read).
-pub(crate) fn read(name: &str, text: &str) -> Result<Reply, String> {
+/// Answers [`Read`](crate::messages::request::Read).
+pub(crate) fn read(name: &str, text: &str) -> Result<Imported, String> {
     let text = &*unix_line_ends(text);
     let kind = Kind::of(name, text);
     let text = clean(text, kind, |text| scenario(text, kind).is_ok());
     if kind == Kind::Link {
-        return Ok(Reply::Read(repair_link(&text).into()));
+        return Ok(Imported::Run(repair_link(&text).into()));
     }
     let scenario = scenario(&text, kind);
     if scenario.is_err()
@@ -68,9 +80,9 @@ pub(crate) fn read(name: &str, text: &str) -> Result<Reply, String> {
         return Err(error.to_string());
     }
     match (scenario, Destination::of(kind)) {
-        (Ok(scenario), _) => Ok(Reply::Read(Link::new(scenario).code())),
+        (Ok(scenario), _) => Ok(Imported::Run(Link::new(scenario).code())),
         (Err(_), Some(destination)) if destination != Destination::Play => {
-            Ok(Reply::Misplaced { why: format!("this is {kind}, not a run"), destination })
+            Ok(Imported::Misplaced { why: format!("this is {kind}, not a run"), destination })
         }
         (Err(why), _) if matches!(kind, Kind::Scenario | Kind::Script) || is_json(&text) => {
             Err(why)
@@ -79,10 +91,10 @@ pub(crate) fn read(name: &str, text: &str) -> Result<Reply, String> {
     }
 }
 
-/// Answers [`Request::CleanScript`](crate::messages::Request::CleanScript).
-pub(crate) fn clean_script(text: &str) -> Reply {
+/// Answers [`CleanScript`](crate::messages::request::CleanScript).
+pub(crate) fn clean_script(text: &str) -> String {
     // As in the Lab's language, a space between two words is never part of a name.
-    Reply::Written(clean(&unix_line_ends(text), Kind::Lab, |_| false).trim().into())
+    clean(&unix_line_ends(text), Kind::Lab, |_| false).trim().into()
 }
 
 fn scenario(text: &str, kind: Kind) -> Result<Scenario, String> {
@@ -137,7 +149,7 @@ mod tests {
             ("", "from coordinator import serve", Destination::Python),
             ("", r#"{"version": 1, "solved": []}"#, Destination::Learn),
         ] {
-            let Ok(Reply::Misplaced { destination, .. }) = read(name, text) else {
+            let Ok(Imported::Misplaced { destination, .. }) = read(name, text) else {
                 panic!("{text}")
             };
             assert_eq!(destination, expected);

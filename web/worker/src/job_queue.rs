@@ -3,6 +3,7 @@
 mod check;
 mod minimise;
 mod programs;
+mod work;
 
 use std::{collections::VecDeque, mem::take, ops::Range};
 
@@ -20,15 +21,23 @@ use coordinator_explain::{
     report::{CellReport, ShrinkReport, goal_in_words},
 };
 
-#[cfg(feature = "saga")]
-use crate::saga::SagaCheck;
 use crate::{
     crash_map, files,
-    messages::{CONVENTION, Figures, Reply, Request, SmallerCase, Ticket, WorkerKind},
+    messages::{
+        AnyReply, AnyRequest, CONVENTION, Figures, Reply, Request, SmallerCase, Ticket,
+        request::{self, SearchRequest},
+    },
     safeguard,
+};
+#[cfg(feature = "saga")]
+use crate::{
+    messages::{Json, request::SagaRequest},
+    saga::SagaCheck,
 };
 use check::Checking;
 use programs::{Judging, Weighing};
+use work::AnyWork;
+pub(crate) use work::Work;
 
 /// The number of states to search between clock checks.
 const SLICE: u32 = 4_096;
@@ -38,7 +47,7 @@ const TURN_MS: f64 = 16.0;
 pub(crate) const PROGRESS_MS: f64 = 250.0;
 
 /// The reply to send now, if any, and the ticket of its request.
-pub(crate) type Response = Option<(Ticket, Reply)>;
+pub(crate) type Response = Option<(Ticket, AnyReply)>;
 
 /// A queue that processes requests sequentially.
 #[derive(Default)]
@@ -52,31 +61,11 @@ pub struct JobQueue {
 /// A search.
 struct Job {
     ticket: Ticket,
-    work: Box<dyn Work>,
+    work: Box<dyn AnyWork>,
     /// The times of the job's start and of its last progress reply, in milliseconds.
     begun: f64,
     told: f64,
     figures: Figures,
-}
-
-/// One kind of job. A `match` on the kinds would link the code of all of them into every worker.
-pub(crate) trait Work: 'static {
-    /// Searches one slice or simulates one run. Returns a reply if the job has finished or has a
-    /// partial result. `age` returns the milliseconds since the job began.
-    fn advance(&mut self, figures: &mut Figures, age: &dyn Fn() -> f64) -> Option<Reply>;
-
-    /// Returns the results to send in place of the next progress reply, if any.
-    fn news(&mut self) -> Option<Reply> {
-        None
-    }
-
-    /// Returns the final reply of a job that was stopped.
-    fn stopped(&self, _: Figures) -> Reply {
-        Reply::Failed("the search was stopped".into())
-    }
-
-    /// Leaves what later jobs can reuse in the queue.
-    fn finish(self: Box<Self>, _: &mut JobQueue) {}
 }
 
 /// The runs left to simulate, and the results not yet reported.
@@ -100,70 +89,68 @@ impl JobQueue {
         self.jobs.is_empty()
     }
 
+    /// Returns all replies to a request, with a clock that stands still.
+    pub fn replies<R: Request>(request: R) -> Vec<Reply<R>> {
+        let mut queue = Self::default();
+        let mut replies = Vec::from_iter(queue.hear(1, request.into(), 0.0));
+        while !queue.is_idle() {
+            replies.extend(queue.work(|| 0.0));
+        }
+        replies.into_iter().map(|(_, reply)| reply.decode()).collect()
+    }
+
     /// Accepts a request at time `now`, in milliseconds. Short requests are answered immediately.
-    pub fn hear(&mut self, ticket: Ticket, request: Request, now: f64) -> Option<(Ticket, Reply)> {
-        match request.worker_kind() {
-            WorkerKind::File => files::hear(ticket, request, || now, drop),
+    pub fn hear(&mut self, ticket: Ticket, request: AnyRequest, now: f64) -> Response {
+        match request {
+            AnyRequest::Stop(ticket) => self.stop(ticket),
+            AnyRequest::Search(request) => self.hear_search(ticket, request, now),
+            AnyRequest::File(request) => Some((ticket, files::answer(request, || now, drop))),
             #[cfg(feature = "saga")]
-            WorkerKind::Saga => self.hear_saga(ticket, request, now),
-            _ => self.hear_search(ticket, request, now),
+            AnyRequest::Saga(request) => self.hear_saga(ticket, request, now),
         }
     }
 
-    /// Accepts a request to check a saga, or to stop.
+    /// Accepts a request to check a saga.
     ///
     /// Only this method may start the check of a saga, and the queue holds its jobs as trait
     /// objects. Otherwise the other workers would have to download the saga importers too.
     #[cfg(feature = "saga")]
-    pub(crate) fn hear_saga(&mut self, ticket: Ticket, request: Request, now: f64) -> Response {
-        match request {
-            Request::Stop { ticket } => self.stop(ticket),
-            Request::Saga { input, settings } => match SagaCheck::new(input, settings) {
-                Ok(check) => self.push(ticket, Ok(check), now),
-                Err(error) => Some((ticket, error.reply(true))),
-            },
-            _ => Some((ticket, Reply::Failed("this worker checks only sagas".into()))),
+    pub(crate) fn hear_saga(&mut self, ticket: Ticket, request: SagaRequest, now: f64) -> Response {
+        let SagaRequest::Saga(request::Saga { input, settings }) = request;
+        match SagaCheck::new(input, settings) {
+            Ok(check) => self.push(ticket, Ok(check), now),
+            Err(error) => Some((ticket, Reply::<request::Saga>::Done(Json(*error)).encode())),
         }
     }
 
-    /// Accepts a request of the [search worker](WorkerKind::Search).
-    pub(crate) fn hear_search(&mut self, ticket: Ticket, request: Request, now: f64) -> Response {
-        let answer =
-            |result: Result<Reply, String>| Some((ticket, result.unwrap_or_else(Reply::Failed)));
-
-        match request {
-            Request::Stop { ticket } => self.stop(ticket),
-            Request::Goal { link, settings } => answer(goal(&link, settings)),
-            Request::SmallerCase { link, settings } => answer(smaller_case(&link, settings)),
-            Request::CrashMap { link, process, restart } => {
-                answer(crash_map::answer(&link, &process, restart))
+    /// Accepts a request of the search worker.
+    pub(crate) fn hear_search(
+        &mut self,
+        ticket: Ticket,
+        request: SearchRequest,
+        now: f64,
+    ) -> Response {
+        let reply = match request {
+            SearchRequest::Goal(it) => at_once(it, goal),
+            SearchRequest::SmallerCase(it) => at_once(it, smaller_case),
+            SearchRequest::CrashMap(it) => at_once(it, crash_map::answer),
+            SearchRequest::Safeguard(it) => at_once(it, safeguard::answer),
+            SearchRequest::Shrink(it) => at_once(it, shrunk),
+            SearchRequest::Check(it) => return self.push(ticket, Checking::new(it), now),
+            SearchRequest::Judge(it) => return self.push(ticket, Judging::new(it), now),
+            SearchRequest::Writes(it) => return self.push(ticket, Weighing::new(it), now),
+            SearchRequest::Batch(it) => return self.push(ticket, batch(&it), now),
+            SearchRequest::Cell(it) => {
+                return self.push(ticket, cell(it, self.last_cell.as_ref()), now);
             }
-            Request::MovedCrashMap { link } => answer(crash_map::answer_moved(&link)),
-            Request::Safeguard { link } => answer(safeguard::answer(&link)),
-            Request::Shrink { link } => answer(shrunk(&link)),
-            Request::Check { link, settings } => {
-                self.push(ticket, Checking::new(&link, settings), now)
-            }
-            Request::Cell { variant, class, memory } => {
-                self.push(ticket, cell(&variant, &class, memory, self.last_cell.as_ref()), now)
-            }
-            Request::Judge { text, checks, mistakes } => {
-                self.push(ticket, Judging::new(&text, &checks, mistakes), now)
-            }
-            Request::Writes { link, settings } => {
-                self.push(ticket, Weighing::new(&link, settings), now)
-            }
-            Request::Batch { link, rates, machine_faults, seeds } => {
-                self.push(ticket, batch(&link, rates, machine_faults, seeds.0..seeds.1), now)
-            }
-            _ => answer(Err("this worker only searches and simulates runs".into())),
-        }
+        };
+        Some((ticket, reply))
     }
 
     fn push(&mut self, ticket: Ticket, work: Result<impl Work, String>, now: f64) -> Response {
         let work = match work {
             Ok(work) => Box::new(work),
-            Err(why) => return Some((ticket, Reply::Failed(why))),
+            Err(why) => return Some((ticket, AnyReply::Failed(why))),
         };
         let figures = Figures::default();
         self.jobs.push_back(Job { ticket, work, begun: now, told: now, figures });
@@ -171,7 +158,7 @@ impl JobQueue {
     }
 
     /// Works for one time slice. `now` returns the time in milliseconds.
-    pub fn work(&mut self, now: impl Fn() -> f64) -> Option<(Ticket, Reply)> {
+    pub fn work(&mut self, now: impl Fn() -> f64) -> Response {
         let job = self.jobs.front_mut()?;
         let until = now() + TURN_MS;
 
@@ -185,7 +172,7 @@ impl JobQueue {
             let reply = match done {
                 Some(reply) => reply,
                 None if time - job.told < PROGRESS_MS => return None,
-                None => job.work.news().unwrap_or(Reply::Progress(job.figures)),
+                None => job.work.news().unwrap_or(AnyReply::Progress(job.figures)),
             };
 
             job.told = time;
@@ -199,7 +186,8 @@ impl JobQueue {
         }
     }
 
-    fn stop(&mut self, ticket: Ticket) -> Response {
+    /// Stops a search, and returns its result so far.
+    pub(crate) fn stop(&mut self, ticket: Ticket) -> Response {
         let place = self.jobs.iter().position(|job| job.ticket == ticket)?;
         let job = self.jobs.remove(place)?;
         Some((ticket, job.work.stopped(job.figures)))
@@ -207,7 +195,13 @@ impl JobQueue {
 }
 
 impl Work for CellWork {
-    fn advance(&mut self, figures: &mut Figures, age: &dyn Fn() -> f64) -> Option<Reply> {
+    type Request = request::Cell;
+
+    fn advance(
+        &mut self,
+        figures: &mut Figures,
+        age: &dyn Fn() -> f64,
+    ) -> Option<Reply<request::Cell>> {
         let before = self.search.cell().states;
         match self.search.advance(SLICE) {
             Err(unanswerable) => return Some(Reply::Failed(unanswerable.to_string())),
@@ -219,7 +213,7 @@ impl Work for CellWork {
             }
             Ok(None) => {}
         }
-        Some(Reply::Cell(CellReport::new(self.row, self.class, self.search.cell())))
+        Some(Reply::Done(CellReport::new(self.row, self.class, self.search.cell())))
     }
 
     fn finish(self: Box<Self>, queue: &mut JobQueue) {
@@ -228,21 +222,30 @@ impl Work for CellWork {
 }
 
 impl Work for BatchWork {
-    fn advance(&mut self, _: &mut Figures, _: &dyn Fn() -> f64) -> Option<Reply> {
+    type Request = request::Batch;
+
+    fn advance(&mut self, _: &mut Figures, _: &dyn Fn() -> f64) -> Option<Reply<request::Batch>> {
         if let Some(seed) = self.seeds.next() {
             self.statistics.merge(self.batch.statistics(seed..seed + 1));
         }
-        let ended = self.seeds.is_empty();
-        ended.then(|| Reply::Tallied { statistics: take(&mut self.statistics), ended })
+        self.seeds.is_empty().then(|| Reply::Done(take(&mut self.statistics)))
     }
 
-    fn news(&mut self) -> Option<Reply> {
-        Some(Reply::Tallied { statistics: take(&mut self.statistics), ended: false })
+    fn news(&mut self) -> Option<Reply<request::Batch>> {
+        Some(Reply::Partial(take(&mut self.statistics)))
     }
 
-    fn stopped(&self, _: Figures) -> Reply {
-        Reply::Tallied { statistics: self.statistics.clone(), ended: true }
+    fn stopped(&self, _: Figures) -> Reply<request::Batch> {
+        Reply::Done(self.statistics.clone())
     }
+}
+
+/// Returns the reply to a request that needs no slices.
+pub(crate) fn at_once<R: Request>(
+    request: R,
+    answer: impl FnOnce(R) -> Result<R::Output, String>,
+) -> AnyReply {
+    Reply::<R>::from(answer(request)).encode()
 }
 
 /// Returns the scenario in a link, or the error message for the page.
@@ -254,24 +257,20 @@ fn limits(memory: u32) -> Limits {
     Limits { bytes: u64::from(memory) << 20, ..Limits::default() }
 }
 
-fn batch(
-    link: &str,
-    rates: FaultRates,
-    machine_faults: MachineFaults,
-    seeds: Range<u32>,
-) -> Result<BatchWork, String> {
+fn batch(request: &request::Batch) -> Result<BatchWork, String> {
+    let request::Batch { ref link, rates, machine_faults, seeds: (first, end) } = *request;
     let batch = Batch::new(&parse_scenario(link)?, rates, CONVENTION)
         .and_then(|batch| batch.with_machine_faults(machine_faults));
     let batch = batch.map_err(|error| error.to_string())?;
-    Ok(BatchWork { batch, seeds, statistics: Statistics::default() })
+    Ok(BatchWork { batch, seeds: first..end, statistics: Statistics::default() })
 }
 
-fn goal(link: &str, settings: SearchSettings) -> Result<Reply, String> {
-    let query = settings.of(parse_scenario(link)?);
-    goal_in_words(&query).map(Reply::Goal).map_err(|error| error.to_string())
+fn goal(request::Goal { link, settings }: request::Goal) -> Result<String, String> {
+    goal_in_words(&settings.of(parse_scenario(&link)?)).map_err(|error| error.to_string())
 }
 
-fn smaller_case(link: &str, settings: SearchSettings) -> Result<Reply, String> {
+fn smaller_case(request: request::SmallerCase) -> Result<Option<SmallerCase>, String> {
+    let request::SmallerCase { link, settings } = request;
     // The full check tries every vote, and its proof needs crashes between any two effects.
     let settings = match settings.scope {
         Scope::Full => {
@@ -280,20 +279,16 @@ fn smaller_case(link: &str, settings: SearchSettings) -> Result<Reply, String> {
         }
         Scope::Single => settings,
     };
-    let case = settings.of(parse_scenario(link)?).smaller_case();
-    Ok(Reply::SmallerCase(case.map(|case| SmallerCase {
+    let case = settings.of(parse_scenario(&link)?).smaller_case();
+    Ok(case.map(|case| SmallerCase {
         link: Link::new(case.scenario).code(),
         grain: case.grain,
         changes: case.changes,
-    })))
+    }))
 }
 
-fn cell(
-    variant: &str,
-    class: &str,
-    memory: u32,
-    last: Option<&CellWork>,
-) -> Result<CellWork, String> {
+fn cell(request: request::Cell, last: Option<&CellWork>) -> Result<CellWork, String> {
+    let request::Cell { variant, class, memory } = request;
     let row = ROWS.iter().find(|row| row.variant == variant);
     let found = FaultClass::ALL.into_iter().find(|known| known.id() == class);
     let (Some(row), Some(class)) = (row, found) else {
@@ -308,9 +303,9 @@ fn cell(
     Ok(CellWork { row, class, memory, search })
 }
 
-fn shrunk(link: &str) -> Result<Reply, String> {
-    let scenario = parse_scenario(link)?;
-    Ok(Reply::Shrunk(ShrinkReport::new(&scenario, &shrink(&scenario))))
+fn shrunk(request::Shrink { link }: request::Shrink) -> Result<ShrinkReport, String> {
+    let scenario = parse_scenario(&link)?;
+    Ok(ShrinkReport::new(&scenario, &shrink(&scenario)))
 }
 
 #[cfg(test)]

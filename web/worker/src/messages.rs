@@ -1,170 +1,41 @@
-//! The protocol between the page and its worker. Each [`Request`] receives one or more replies;
-//! [`Reply::is_last`] identifies the final one.
+//! The protocol between the page and its worker. Each [`Request`] receives one or more replies, and
+//! its type decides theirs.
 //!
 //! A message is an object `{version, body}` whose body encodes the request's ticket and the
 //! payload. A browser may have cached a worker from another build, so the body is decoded only if
 //! the versions match.
 
 mod envelope;
+mod reply;
+pub mod request;
 
 use coordinator_checker::{CheckStatus, CheckVerdict, Progress, SearchOutcome};
-use coordinator_engine::explore::{Change, Grain, Scope, SearchSettings};
+use coordinator_engine::explore::{Change, Grain, Scope};
 use coordinator_explain::{
-    batch::{FaultRates, MachineFaults, Statistics},
     job::JobReport,
     report::{
-        BoundReport, CaseReport, CellReport, CheckReport, NoteKind, NoteReport, PropertyReport,
-        SearchReport, SearchResult, ShrinkReport,
+        BoundReport, CheckReport, NoteKind, NoteReport, PropertyReport, SearchReport, SearchResult,
     },
 };
-use coordinator_learn::{
-    blocks::Check,
-    stage::{Failure, KnownMistake},
-};
+use coordinator_learn::stage::Failure;
 use coordinator_protocols::protocol::Convention;
 use serde::{Deserialize, Serialize};
 
 pub use envelope::{Unread, decode, encode};
+pub use reply::{AnyReply, Json, Never, Reply};
+pub use request::{AnyRequest, Request};
 
-#[cfg(feature = "saga")]
-use crate::saga;
-use crate::{input::Destination, safeguard::Safeguard};
+/// The version of the messages, which `build.rs` derives from the sources.
+pub const VERSION: u32 = match u32::from_str_radix(env!("MESSAGES_VERSION"), 10) {
+    Ok(version) => version,
+    Err(_) => panic!("the build script writes a number"),
+};
 
-/// The message format version. Increment it whenever [`Request`], [`Reply`], the link format or
-/// the [worker of a request](Request::worker_kind) changes.
-pub const VERSION: u32 = 46;
-
-/// The convention by which Compare counts costs, in single runs and in a [`Request::Batch`].
+/// The convention by which Compare counts costs, in single runs and in a [`request::Batch`].
 pub const CONVENTION: Convention = Convention::RStar;
 
 /// A request id, which is repeated in each reply.
 pub type Ticket = u32;
-
-/// A request from the page to the worker.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Request {
-    /// Exports a run as text.
-    Write {
-        /// The run, encoded by [`coordinator_engine::scenario::Link::code`].
-        link: String,
-        /// The id of an [export format](coordinator_explain::export::Format).
-        format: String,
-    },
-    /// Imports a run from a scenario file or a link.
-    Read {
-        /// The name of the file, or nothing.
-        name: String,
-        /// The contents of the file.
-        text: String,
-    },
-    /// Removes a Markdown fence and invisible characters from the script of a store.
-    CleanScript {
-        /// The script, which its parser has rejected.
-        text: String,
-    },
-    /// Runs the full check or a single search.
-    Check {
-        /// The run to vary. It is replayed too, so it may be the result, whatever its faults.
-        link: String,
-        /// Fault budget, goal and limits.
-        settings: SearchSettings,
-    },
-    /// Validates the goal of a search and describes it in words.
-    Goal {
-        /// The run that supplies the protocol, options and votes.
-        link: String,
-        /// Fault budget, goal and limits.
-        settings: SearchSettings,
-    },
-    /// Suggests a smaller case for a search that takes too long.
-    SmallerCase {
-        /// The run that supplies the protocol, options and votes.
-        link: String,
-        /// Fault budget, goal and limits.
-        settings: SearchSettings,
-    },
-    /// Minimises a run's interventions while preserving its outcome.
-    Shrink {
-        /// The run.
-        link: String,
-    },
-    /// Computes a cell of the fault matrix.
-    Cell {
-        /// The variant, which selects the row.
-        variant: String,
-        /// The id of the fault class.
-        class: String,
-        /// The memory limit per search, in MiB.
-        memory: u32,
-    },
-    /// Checks a program against a stage.
-    Judge {
-        /// The program's source.
-        text: String,
-        /// The checks to pass.
-        checks: Vec<Check>,
-        /// The mistakes that the stage can diagnose.
-        mistakes: Vec<KnownMistake>,
-    },
-    /// Determines which of a program's log writes are necessary.
-    Writes {
-        /// The run that contains the program.
-        link: String,
-        /// Fault budget and limits.
-        settings: SearchSettings,
-    },
-    /// Simulates a run with a range of seeds and tallies the results.
-    Batch {
-        /// The base run.
-        link: String,
-        /// The rates of random faults.
-        rates: FaultRates,
-        /// The faults that are drawn by machine.
-        machine_faults: MachineFaults,
-        /// The half-open range of seeds.
-        seeds: (u32, u32),
-    },
-    /// Stops a search, which then replies with its partial result. This request has no reply of its
-    /// own.
-    Stop {
-        /// The request that began the search.
-        ticket: Ticket,
-    },
-    /// Crashes a process at every moment of a run.
-    CrashMap {
-        /// The run.
-        link: String,
-        /// The short name of the process.
-        process: String,
-        /// Whether the process restarts.
-        restart: bool,
-    },
-    /// Moves the only crash of a run to every other moment.
-    MovedCrashMap {
-        /// The run.
-        link: String,
-    },
-    /// Finds the rule that saves a run from its faults.
-    Safeguard {
-        /// The run.
-        link: String,
-    },
-    /// Checks a service design. Only ending the worker stops it.
-    Design {
-        /// The source.
-        source: String,
-    },
-    // Variants are encoded by position, so this one stays last: a page without the feature may use
-    // a worker with it.
-    /// Imports a saga and searches its failures.
-    #[cfg(feature = "saga")]
-    Saga {
-        /// The saga.
-        input: saga::Input,
-        /// The failures to inject, and how to judge them.
-        settings: coordinator_saga::Settings,
-    },
-}
 
 /// One of the release build's workers. Each links only the code of its own requests, which keeps
 /// its download small.
@@ -178,106 +49,15 @@ pub enum WorkerKind {
     Saga,
 }
 
-impl Request {
-    /// Returns the worker that answers this request. Every worker accepts [`Request::Stop`].
+impl AnyRequest {
+    /// Returns the worker that answers this request.
     pub const fn worker_kind(&self) -> WorkerKind {
         match self {
-            Self::Write { .. }
-            | Self::Read { .. }
-            | Self::CleanScript { .. }
-            | Self::Design { .. } => WorkerKind::File,
+            Self::Stop(_) | Self::Search(_) => WorkerKind::Search,
+            Self::File(_) => WorkerKind::File,
             #[cfg(feature = "saga")]
-            Self::Saga { .. } => WorkerKind::Saga,
-            _ => WorkerKind::Search,
+            Self::Saga(_) => WorkerKind::Saga,
         }
-    }
-}
-
-/// A reply from the worker to the page.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[allow(clippy::large_enum_variant, reason = "consumed at once, never stored")]
-pub enum Reply {
-    /// The worker is ready for requests. Sent at startup with ticket 0.
-    Ready,
-    /// The text that [`Request::Write`] or [`Request::CleanScript`] asked for.
-    Written(String),
-    /// The link of the run that [`Request::Read`] asked for.
-    Read(String),
-    /// The text of a [`Request::Read`] is another kind of input.
-    Misplaced {
-        /// A sentence fragment that names the kind.
-        why: String,
-        /// The place that opens the text.
-        destination: Destination,
-    },
-    /// The progress of a search. More replies follow.
-    Progress(Figures),
-    /// The result of [`Request::Check`].
-    Checked(Checked),
-    /// The result of [`Request::Goal`]: a sentence without an initial capital or a full stop.
-    Goal(String),
-    /// The result of [`Request::SmallerCase`], or `None` if there is no smaller case.
-    SmallerCase(Option<SmallerCase>),
-    /// The result of [`Request::Shrink`].
-    Shrunk(ShrinkReport),
-    /// The result of [`Request::Cell`].
-    Cell(CellReport),
-    /// The result of [`Request::Judge`].
-    Judged(Judged),
-    /// The result of [`Request::Writes`], which may be partial.
-    Weighed(Weighed),
-    /// The results of [`Request::Batch`] since the previous reply.
-    Tallied {
-        /// The results of these runs.
-        statistics: Statistics,
-        /// Whether the batch has ended.
-        ended: bool,
-    },
-    /// The request failed. The reason is a sentence fragment.
-    Failed(String),
-    /// The smaller cases that [`Request::Check`] has answered so far, the smallest first. More
-    /// replies follow.
-    Cases(Vec<CaseReport>),
-    /// The results of [`Request::Saga`] so far.
-    Saga {
-        /// The encoded [`saga::Answer`]. Only the view that asked for it links in the decoder.
-        json: String,
-        /// Whether the search has ended.
-        ended: bool,
-    },
-    /// The result of [`Request::CrashMap`] or [`Request::MovedCrashMap`].
-    CrashMap {
-        /// The encoded [map](coordinator_explain::story::CrashMap). Only the view that asked for it
-        /// links in the decoder.
-        json: String,
-    },
-    /// The result of [`Request::Safeguard`], or `None` if the run has no safeguard.
-    Safeguard(Option<Safeguard>),
-    /// The result of [`Request::Design`].
-    Design {
-        /// The encoded [answer](crate::design::Answer). Only the view that asked for it links in
-        /// the decoder.
-        json: String,
-    },
-    /// The design of a [`Request::Design`] passes as written, and may still have caveats. More
-    /// replies follow.
-    PassesAsWritten {
-        /// The encoded [report](coordinator_explain::design::DesignReport), without its caveats.
-        json: String,
-    },
-}
-
-impl Reply {
-    /// Returns whether this is the final reply to its request.
-    pub const fn is_last(&self) -> bool {
-        !matches!(
-            self,
-            Self::Progress(_)
-                | Self::Cases(_)
-                | Self::PassesAsWritten { .. }
-                | Self::Tallied { ended: false, .. }
-                | Self::Saga { ended: false, .. }
-        )
     }
 }
 

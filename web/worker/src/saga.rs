@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     job_queue::Work,
-    messages::{Figures, Reply},
+    messages::{Figures, Json, Reply, request},
 };
 
 /// The number of moves to follow between clock checks.
@@ -69,12 +69,6 @@ pub struct MachineResult {
     pub attachment: Option<String>,
     /// Whether the search of this machine has yet to end.
     pub is_pending: bool,
-}
-
-impl Answer {
-    pub(crate) fn reply(&self, ended: bool) -> Reply {
-        Reply::Saga { json: serde_json::to_string(self).expect("it is plain data"), ended }
-    }
 }
 
 /// The origin of a model.
@@ -144,7 +138,7 @@ impl SagaCheck {
         review
     }
 
-    fn reply(&self, review: Review, ended: bool) -> Reply {
+    fn reply(&self, review: Review, ended: bool) -> Reply<request::Saga> {
         let result = |(index, (machine, result)): (usize, (&Machine, &MachineReview))| {
             let attachment = machine.workflow().and_then(|it| match &self.origin {
                 Origin::Source(_) | Origin::Code => {
@@ -165,14 +159,21 @@ impl SagaCheck {
         let machines = self.checker.document().machines.iter().zip(&review.machines);
         let machines = machines.enumerate().map(result).collect();
         let is_fixing = !ended && self.unfixed.is_some();
-        Answer::Read { review, saved: self.saved.clone(), machines, is_fixing }.reply(ended)
+        let answer = Json(Answer::Read { review, saved: self.saved.clone(), machines, is_fixing });
+        if ended { Reply::Done(answer) } else { Reply::Partial(answer) }
     }
 }
 
 impl Work for SagaCheck {
+    type Request = request::Saga;
+
     /// Searches one slice. Returns a reply when the verdicts are final, and another when their
     /// fixes are known.
-    fn advance(&mut self, figures: &mut Figures, _: &dyn Fn() -> f64) -> Option<Reply> {
+    fn advance(
+        &mut self,
+        figures: &mut Figures,
+        _: &dyn Fn() -> f64,
+    ) -> Option<Reply<request::Saga>> {
         if let (Some(mut review), Origin::Source(source)) = (self.unfixed.take(), &self.origin) {
             suggest_fixes(source, &self.saved, self.settings, &mut review);
             return Some(self.reply(review, true));
@@ -194,14 +195,14 @@ impl Work for SagaCheck {
     }
 
     /// Returns the results so far, unless the page has them.
-    fn news(&mut self) -> Option<Reply> {
+    fn news(&mut self) -> Option<Reply<request::Saga>> {
         let count = self.checker.checked();
         (self.sent.replace(count) != Some(count)).then(|| self.reply(self.review(), false))
     }
 
     /// Returns the final reply of a check that was stopped. It includes the findings of the current
     /// search.
-    fn stopped(&self, _: Figures) -> Reply {
+    fn stopped(&self, _: Figures) -> Reply<request::Saga> {
         self.reply(self.review(), true)
     }
 }
@@ -248,24 +249,26 @@ mod tests {
     use coordinator_saga::{TEMPLATES, review};
 
     use super::*;
-    use crate::{JobQueue, files, messages::Request};
+    use crate::{
+        JobQueue,
+        messages::{AnyReply, AnyRequest},
+    };
 
     fn check(template: usize, assumptions: &str) -> Result<SagaCheck, Box<Answer>> {
         let source = TEMPLATES[template].source.into();
         SagaCheck::new(Input::File { source, assumptions: assumptions.into() }, Settings::default())
     }
 
-    fn next(check: &mut SagaCheck) -> Option<Reply> {
+    fn next(check: &mut SagaCheck) -> Option<Reply<request::Saga>> {
         core::iter::repeat_with(|| check.advance(&mut Figures::default(), &|| 0.0)).flatten().next()
     }
 
     /// Returns the verdict, whether it is pending, and whether fixes will follow.
-    fn verdict(reply: Option<Reply>) -> (Verdict, bool, bool) {
-        let Some(Reply::Saga { json, .. }) = reply else { panic!("{reply:?}") };
-        let Ok(Answer::Read { review, machines, is_fixing, .. }) = serde_json::from_str(&json)
-        else {
-            panic!("{json}")
+    fn verdict(reply: Option<Reply<request::Saga>>) -> (Verdict, bool, bool) {
+        let Some(Reply::Partial(Json(answer)) | Reply::Done(Json(answer))) = reply else {
+            panic!("{reply:?}")
         };
+        let Answer::Read { review, machines, is_fixing, .. } = answer else { panic!("{answer:?}") };
         (review.machines[0].verdict, machines[0].is_pending, is_fixing)
     }
 
@@ -297,29 +300,17 @@ mod tests {
         let mut check = check(1, "").unwrap();
         assert_eq!(verdict(next(&mut check)), (Verdict::Defects, false, true));
         let last = check.advance(&mut Figures::default(), &|| 0.0);
-        assert!(last.as_ref().is_some_and(Reply::is_last));
+        assert!(matches!(last, Some(Reply::Done(_))));
         assert_eq!(verdict(last), (Verdict::Defects, false, false));
     }
 
     #[test]
-    fn the_saga_worker_stops_its_check_and_each_worker_refuses_the_requests_of_others() {
+    fn the_check_of_a_saga_can_be_stopped() {
         let input = Input::File { source: TEMPLATES[0].source.into(), assumptions: String::new() };
-        let saga = Request::Saga { input, settings: Settings::default() };
-        let other = Request::CleanScript { text: String::new() };
+        let saga = request::Saga { input, settings: Settings::default() };
         let mut queue = JobQueue::default();
-
-        for response in [
-            queue.hear_search(1, saga.clone(), 0.0),
-            queue.hear_search(1, other.clone(), 0.0),
-            queue.hear_saga(1, other, 0.0),
-            files::hear(1, saga.clone(), || 0.0, drop),
-        ] {
-            assert!(matches!(response, Some((1, Reply::Failed(_)))), "{response:?}");
-        }
-
-        assert_eq!(queue.hear_saga(3, saga, 0.0), None);
-        let stopped = queue.hear_saga(0, Request::Stop { ticket: 3 }, 0.0);
-        assert!(matches!(stopped, Some((3, Reply::Saga { ended: true, .. }))));
+        assert_eq!(queue.hear(3, saga.into(), 0.0), None);
+        assert!(matches!(queue.hear(0, AnyRequest::Stop(3), 0.0), Some((3, AnyReply::Done(_)))));
     }
 
     #[test]

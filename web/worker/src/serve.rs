@@ -8,11 +8,11 @@ use web_sys::{DedicatedWorkerGlobalScope, MessageChannel, MessageEvent, MessageP
 use super::{
     JobQueue, files,
     job_queue::Response,
-    messages::{Reply, Request, Ticket, WorkerKind, decode, encode},
+    messages::{AnyReply, AnyRequest, Ticket, decode, encode, request::FileRequest},
 };
 
 /// A function that accepts a request, and returns the reply if there is one at once.
-type Handler = fn(&Connection, Ticket, Request) -> Response;
+type Handler = fn(&Connection, Ticket, AnyRequest) -> Response;
 
 /// Answers every kind of request for as long as the worker lives.
 ///
@@ -20,41 +20,50 @@ type Handler = fn(&Connection, Ticket, Request) -> Response;
 ///
 /// Outside of a worker.
 pub fn serve() {
-    listen(|connection, ticket, request| match request.worker_kind() {
-        WorkerKind::File => connection.hear_file(ticket, request),
+    listen(|connection, ticket, request| match request {
+        AnyRequest::File(request) => Some((ticket, connection.answer_file(ticket, request))),
         _ => connection.queue.borrow_mut().hear(ticket, request, js_sys::Date::now()),
     });
 }
 
-/// Like [`serve`], but only for [`WorkerKind::Search`], so that the linker leaves out the rest.
+/// Like [`serve`], but only for [`AnyRequest::Search`], so that the linker leaves out the rest.
 ///
 /// # Panics
 ///
 /// Outside of a worker.
 pub fn serve_searches() {
-    listen(|connection, ticket, request| {
-        connection.queue.borrow_mut().hear_search(ticket, request, js_sys::Date::now())
+    listen(|connection, ticket, request| match request {
+        AnyRequest::Search(request) => {
+            connection.queue.borrow_mut().hear_search(ticket, request, js_sys::Date::now())
+        }
+        other => connection.hear_other(ticket, &other),
     });
 }
 
-/// Like [`serve`], but only for [`WorkerKind::File`].
+/// Like [`serve`], but only for [`AnyRequest::File`].
 ///
 /// # Panics
 ///
 /// Outside of a worker.
 pub fn serve_files() {
-    listen(Connection::hear_file);
+    listen(|connection, ticket, request| match request {
+        AnyRequest::File(request) => Some((ticket, connection.answer_file(ticket, request))),
+        other => connection.hear_other(ticket, &other),
+    });
 }
 
-/// Like [`serve`], but only for [`WorkerKind::Saga`].
+/// Like [`serve`], but only for [`AnyRequest::Saga`].
 ///
 /// # Panics
 ///
 /// Outside of a worker.
 #[cfg(feature = "saga")]
 pub fn serve_sagas() {
-    listen(|connection, ticket, request| {
-        connection.queue.borrow_mut().hear_saga(ticket, request, js_sys::Date::now())
+    listen(|connection, ticket, request| match request {
+        AnyRequest::Saga(request) => {
+            connection.queue.borrow_mut().hear_saga(ticket, request, js_sys::Date::now())
+        }
+        other => connection.hear_other(ticket, &other),
     });
 }
 
@@ -84,7 +93,7 @@ fn listen(handler: Handler) {
     scope.set_onmessage(Some(heard.as_ref().unchecked_ref()));
     heard.forget();
 
-    post_reply(&scope, 0, &Reply::Ready);
+    post_reply(&scope, 0, &AnyReply::Ready);
 }
 
 struct Connection {
@@ -102,7 +111,7 @@ impl Connection {
         // is a bug. Report it rather than ignoring it.
         let answer = match decode(message) {
             Ok((ticket, request)) => handler(self, ticket, request),
-            Err(unread) => Some((0, Reply::Failed(unread.to_string()))),
+            Err(unread) => Some((0, AnyReply::Failed(unread.to_string()))),
         };
 
         if let Some((ticket, reply)) = answer {
@@ -113,10 +122,18 @@ impl Connection {
         }
     }
 
-    fn hear_file(&self, ticket: Ticket, request: Request) -> Response {
+    fn answer_file(&self, ticket: Ticket, request: FileRequest) -> AnyReply {
         // The check of a design has no time slices, so it posts its progress itself.
         let post = |reply| post_reply(&self.page, ticket, &reply);
-        files::hear(ticket, request, js_sys::Date::now, post)
+        files::answer(request, js_sys::Date::now, post)
+    }
+
+    /// Stops a search, or refuses the request of another worker.
+    fn hear_other(&self, ticket: Ticket, request: &AnyRequest) -> Response {
+        match request {
+            AnyRequest::Stop(search) => self.queue.borrow_mut().stop(*search),
+            _ => Some((ticket, AnyReply::Failed("the request is for another worker".into()))),
+        }
     }
 
     fn take_turn(&self) {
@@ -135,7 +152,7 @@ impl Connection {
     }
 }
 
-fn post_reply(page: &DedicatedWorkerGlobalScope, ticket: Ticket, reply: &Reply) {
+fn post_reply(page: &DedicatedWorkerGlobalScope, ticket: Ticket, reply: &AnyReply) {
     // Cloning a plain object cannot fail, and a message to a closed page is discarded.
     let _ = page.post_message(&encode(ticket, reply));
 }

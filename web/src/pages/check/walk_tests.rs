@@ -6,7 +6,8 @@ use coordinator_engine::{
     explore::SearchSettings,
     scenario::{LIBRARY, Link, query::decoded},
 };
-use coordinator_worker::messages::Request;
+use coordinator_worker::JobQueue;
+use coordinator_worker::messages::request;
 use yew::Reducible as _;
 
 use super::{answer::announcement, outcome::said};
@@ -21,7 +22,7 @@ use crate::{
         opening::{self, Opening},
         store::{Action, Acts, Edit, State, ViewChange},
     },
-    widgets::menu::tests::random_actions::{Random, check_run, logged, replies, walks},
+    widgets::menu::tests::random_actions::{Random, check_run, logged, walks},
 };
 
 /// Returns the settings that the form shows.
@@ -54,7 +55,7 @@ fn action(state: &State, search: &SearchState, random: &mut Random) -> Option<Ac
 /// Returns `start`, followed by the replies to a search that is cut short.
 fn searched(start: News, link: String, settings: SearchSettings) -> Vec<News> {
     let settings = SearchSettings { states: Some(50), ..settings };
-    let heard = replies(Request::Check { link, settings }).into_iter().map(Ok).map(News::Heard);
+    let heard = JobQueue::replies(request::Check { link, settings }).into_iter().map(News::Heard);
     std::iter::once(start).chain(heard).collect()
 }
 

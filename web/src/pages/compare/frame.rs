@@ -109,6 +109,7 @@ mod tests {
 
     use super::*;
     use crate::run::store::Selection;
+    use crate::run::store::{Edit, Move, Transport};
 
     #[test]
     fn what_cannot_be_read_stays_told() {

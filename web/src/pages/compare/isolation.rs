@@ -119,7 +119,7 @@ fn table(results: &Results, shown: LevelCell, select: &Callback<LevelCell>) -> H
         let name =
             format!("{}, {}: {words}", cell.level.name_with(cell.shards), cell.anomaly.name());
         html! {
-            <td data-of={anomaly} aria-busy={(*progress == Progress::Searching).to_string()}>
+            <td data-of={anomaly} aria-busy={progress.is_running().to_string()}>
                 <button type="button" {class} aria-pressed={(cell == shown).to_string()} aria-label={name}
                     onclick={select.reform(move |_| cell)}>{ words }</button>
             </td>

@@ -5,12 +5,7 @@ use std::rc::Rc;
 use coordinator_design::Design;
 use coordinator_explain::design::DesignReport;
 use coordinator_lab::Diagnostic;
-use coordinator_worker::{
-    design,
-    messages::{Reply, Unread},
-};
-
-use crate::platform::worker::Answer;
+use coordinator_worker::messages::{Json, Reply, request};
 
 /// The status of the check of the editor's text.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -68,23 +63,15 @@ impl Check {
 
 impl Progress {
     /// Returns the status after a reply of the worker.
-    pub(super) fn after(self, answer: Answer) -> Check {
-        let garbled = || Check::Failed(Unread::Garbled.to_string());
-        match answer {
-            Ok(Reply::Progress(figures)) => Check::Pending(Self { states: figures.states, ..self }),
-            Ok(Reply::PassesAsWritten { json }) => match serde_json::from_str(&json) {
-                Ok(report) => {
-                    Check::Pending(Self { as_written: Some(Rc::new(report)), states: 0, ..self })
-                }
-                Err(_) => garbled(),
-            },
-            Ok(Reply::Design { json }) => match serde_json::from_str::<design::Answer>(&json) {
-                Ok(Ok(report)) => Check::Done(report.into()),
-                Ok(Err((line, message))) => Check::Halted(line, message),
-                Err(_) => garbled(),
-            },
-            Ok(Reply::Failed(why)) | Err(why) => Check::Failed(why),
-            Ok(_) => garbled(),
+    pub(super) fn after(self, reply: Reply<request::Design>) -> Check {
+        match reply {
+            Reply::Progress(figures) => Check::Pending(Self { states: figures.states, ..self }),
+            Reply::Partial(Json(report)) => {
+                Check::Pending(Self { as_written: Some(Rc::new(report)), states: 0, ..self })
+            }
+            Reply::Done(Json(Ok(report))) => Check::Done(report.into()),
+            Reply::Done(Json(Err((line, message)))) => Check::Halted(line, message),
+            Reply::Failed(why) => Check::Failed(why),
         }
     }
 }

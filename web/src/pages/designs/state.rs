@@ -6,6 +6,7 @@ use coordinator_design::{Bug, Pattern, find_pattern};
 use coordinator_engine::scenario::{Link, Scenario};
 use coordinator_explain::design::{Counterexample, DesignReport, DesignResult};
 use coordinator_input::unix_line_ends;
+use coordinator_worker::messages::{Reply, request};
 use yew::Reducible;
 
 use super::{
@@ -19,7 +20,6 @@ use crate::{
         saved::{Location, SavedDocument, Storage},
         versions::name_of,
     },
-    platform::worker::Answer,
     routes::{
         design::Content,
         lab::{self, CheckSetup, SourceKind},
@@ -87,7 +87,7 @@ pub(super) enum Action {
     /// Backs up the text and replaces it.
     Replace(Rc<str>),
     /// The worker has answered about this source.
-    Heard(Rc<str>, Box<Answer>),
+    Heard(Rc<str>, Box<Reply<request::Design>>),
     /// The check of this source has turned out to be long.
     Lasts(Rc<str>),
     Stop,
@@ -252,7 +252,7 @@ impl State {
             .ok_or("The design is too long for a link. Save a file under Files.")
     }
 
-    fn hear(&mut self, answer: Answer) {
+    fn hear(&mut self, answer: Reply<request::Design>) {
         // A reply can be on its way when the check is stopped.
         let Check::Pending(progress) = &self.check else { return };
         self.check = progress.clone().after(answer);

@@ -74,6 +74,7 @@ mod tests {
     use coordinator_protocols::protocol::ProcessId;
 
     use super::*;
+    use crate::run::store::Edit;
     use crate::run::store::{MenuRequest, Selection};
 
     fn opened(address: &str) -> Rc<ReadOnly> {

@@ -1,6 +1,7 @@
 //! The model check of a program in the Lab's language.
 
-use coordinator_worker::messages::Request;
+use coordinator_explain::report::CaseReport;
+use coordinator_worker::messages::{Request, request};
 use yew::prelude::*;
 
 use super::{
@@ -15,12 +16,12 @@ use crate::{
         dispatching,
     },
     hooks::use_job::JobHandle,
-    run::model::{job::Progress, labels},
+    run::model::{job::JobState, labels},
     widgets::smaller_cases::largest_case,
 };
 
 /// Renders the check form and its result.
-pub(super) fn check(state: &Store, requests: &Requests, job: &JobHandle) -> Html {
+pub(super) fn check(state: &Store, requests: &Requests, job: &JobHandle<request::Check>) -> Html {
     let request = requests.check.as_ref();
     let search = requests.search.clone().filter(|_| !job.job.is_running());
     let fields = Form {
@@ -44,31 +45,32 @@ pub(super) fn check(state: &Store, requests: &Requests, job: &JobHandle) -> Html
 }
 
 /// Renders the status of a check that has no result for the current source.
-pub(super) fn unanswered(
+pub(super) fn unanswered<R: Request>(
     state: &State,
-    request: Option<&Request>,
-    job: &JobHandle,
+    request: Option<&R>,
+    job: &JobHandle<R>,
+    cases: &[CaseReport],
 ) -> Option<Html> {
-    Some(match &job.job.progress {
+    Some(match &job.job.state {
         _ if state.document.program.is_none() => {
             html! { <p class="about">{ "Fix the errors before checking the program." }</p> }
         }
-        Progress::Running(figures) => {
-            let states = labels::grouped(figures.states.into());
+        JobState::Running(_) => {
+            let states = labels::grouped(job.job.state.states());
             html! {
                 <>
                     <p>{ format!("Searching every order of events: {states} states…") }</p>
-                    if let Some(case) = largest_case(&job.job.cases) {
+                    if let Some(case) = largest_case(cases) {
                         <p class="visually-hidden">{ case }</p>
                     }
                 </>
             }
         }
-        Progress::Failed(why) => html! { <p class="error">{ labels::sentence(why) }</p> },
-        Progress::Done(_) if job.job.answer(request).is_none() => html! {
+        JobState::Failed(why) => html! { <p class="error">{ labels::sentence(why) }</p> },
+        JobState::Done(_) if job.job.answer(request).is_none() => html! {
             <p class="about">{ "The program or settings have changed. Run the check again." }</p>
         },
-        Progress::Done(_) | Progress::Idle => return None,
+        JobState::Done(_) | JobState::Idle => return None,
     })
 }
 

@@ -8,7 +8,7 @@ use coordinator_learn::{
     course::{Lesson, stage_exercise},
     stage::Stage,
 };
-use coordinator_worker::messages::{Judged, Reply, Request};
+use coordinator_worker::messages::{Judged, request};
 use yew::prelude::*;
 
 use super::{
@@ -30,7 +30,7 @@ use crate::{
     hooks::use_progress::use_progress_changes,
     platform::{focus, progress},
     routes,
-    run::model::{job::Progress, labels},
+    run::model::{job::JobState, labels},
     widgets::{
         controls::icon::{Icon, IconButton, icon},
         rich_text::rich,
@@ -43,18 +43,15 @@ pub(super) struct StagePanelProps {
     pub(super) state: Store,
     pub(super) open: OpenStage,
     /// The request that checks the program against the stage.
-    pub(super) request: Option<Request>,
-    pub(super) job: JobHandle,
+    pub(super) request: Option<request::Judge>,
+    pub(super) job: JobHandle<request::Judge>,
 }
 
 /// Renders the open stage.
 #[component]
 pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
     let StagePanelProps { state, open, request, job } = props;
-    let judged = match job.job.answer(request.as_ref()) {
-        Some(Reply::Judged(judged)) => Some(judged),
-        _ => None,
-    };
+    let judged = job.job.answer(request.as_ref());
 
     let passes = judged.is_some_and(|judged| judged.failure.is_none());
     let dispatcher = state.dispatcher();
@@ -80,7 +77,7 @@ pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
     };
     let fitting = stage.hints.iter().filter(|hint| failure.is_some_and(|it| it.fits(hint)));
     let hints: Vec<&str> = fitting.flat_map(Hint::rungs).collect();
-    let mut words = unanswered(state, request.as_ref(), job);
+    let mut words = unanswered(state, request.as_ref(), job, &[]);
     let running = words.take_if(|_| job.job.is_running());
 
     html! {
@@ -95,7 +92,7 @@ pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
             if let Some(text) = state.text_before_stage() {
                 { resume(state, text) }
             }
-            <details open={job.job.progress == Progress::Idle} key={&*open.name}>
+            <details open={job.job.state == JobState::Idle} key={&*open.name}>
                 <summary>{ "Instructions" }</summary>
                 <div class="purpose">
                     { rich(&stage.purpose) }
@@ -136,7 +133,7 @@ pub(super) fn StagePanel(props: &StagePanelProps) -> Html {
                     }
                 </ol>
             }
-            if job.job.progress != Progress::Idle {
+            if job.job.state != JobState::Idle {
                 { texts(state, stage) }
             }
         </>

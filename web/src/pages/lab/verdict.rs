@@ -1,7 +1,7 @@
 //! The verdict of the Lab's check, with its counterexamples.
 
 use coordinator_engine::scenario::Link;
-use coordinator_worker::messages::Reply;
+use coordinator_worker::messages::request;
 use yew::prelude::*;
 
 use super::{
@@ -30,14 +30,10 @@ use crate::{
 };
 
 /// Renders the result of the last check, or why there is none.
-pub(super) fn verdict(state: &Store, requests: &Requests, job: &JobHandle) -> Html {
+pub(super) fn verdict(state: &Store, requests: &Requests, job: &JobHandle<request::Check>) -> Html {
     let request = requests.checked.as_ref();
-    let checked = match job.job.answer(request) {
-        Some(Reply::Checked(checked)) => {
-            Some(names::in_result(checked, &state.run.run.trace.setup))
-        }
-        _ => None,
-    };
+    let checked =
+        job.job.answer(request).map(|it| names::in_result(it, &state.run.run.trace.setup));
     let checked = checked.as_ref();
     let is_same_run = [&requests.check, &requests.search].contains(&&requests.checked);
     let runs = Counterexamples { url: lab::of_play_link, play: play(state) };
@@ -45,7 +41,7 @@ pub(super) fn verdict(state: &Store, requests: &Requests, job: &JobHandle) -> Ht
     html! {
         <>
             <div class="verdict" role="status">
-                if let Some(words) = unanswered(state, request, job) {
+                if let Some(words) = unanswered(state, request, job, job.job.cases()) {
                     { words }
                 } else if let Some(checked) = checked {
                     <Headline run={Some(state.run.run.clone())} checked={checked.clone()} {is_same_run}
@@ -56,7 +52,7 @@ pub(super) fn verdict(state: &Store, requests: &Requests, job: &JobHandle) -> Ht
             </div>
             // Outside the live region, which would read out every cell.
             if request.is_some() {
-                { smaller_cases(&check_names::of_cases(&job.job.cases, Link::parse), job.job.is_running(), &runs) }
+                { smaller_cases(&check_names::of_cases(job.job.cases(), Link::parse), job.job.is_running(), &runs) }
             }
             if let Some(checked) = checked {
                 { notes_below_headline(checked, &runs) }

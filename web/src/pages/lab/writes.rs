@@ -1,15 +1,15 @@
 //! The control that tests whether each log write is necessary.
 
-use coordinator_worker::messages::{Reply, Request, Weighed};
+use coordinator_worker::messages::{Weighed, request};
 use yew::prelude::*;
 
 use crate::{
     hooks::use_job::JobHandle,
-    run::model::{job::Progress, labels},
+    run::model::{job::JobState, labels},
 };
 
 /// Renders the button that tests each log write, and the result.
-pub(super) fn writes(request: Option<&Request>, job: &JobHandle) -> Html {
+pub(super) fn writes(request: Option<&request::Writes>, job: &JobHandle<request::Writes>) -> Html {
     let is_running = job.job.is_running();
     let onclick = {
         let (request, job) = (request.cloned(), job.clone());
@@ -20,13 +20,13 @@ pub(super) fn writes(request: Option<&Request>, job: &JobHandle) -> Html {
         })
     };
 
-    let said = match (&job.job.progress, job.job.answer(request)) {
-        (Progress::Running(figures), _) => {
-            let states = labels::grouped(figures.states.into());
+    let said = match (&job.job.state, job.job.answer(request)) {
+        (JobState::Running(_), _) => {
+            let states = labels::grouped(job.job.state.states());
             format!("Testing each log write: {states} states…")
         }
-        (Progress::Failed(why), _) => labels::sentence(why),
-        (_, Some(Reply::Weighed(weighed))) => words(weighed),
+        (JobState::Failed(why), _) => labels::sentence(why),
+        (_, Some(weighed)) => words(weighed),
         _ => String::new(),
     };
 

@@ -7,13 +7,12 @@ use coordinator_saga::{
     table::{FindingIndex, ManualCheck, Row},
 };
 use coordinator_worker::{
-    messages::{Reply, Unread},
+    messages::{Json, Reply, request},
     saga::{Answer, MachineResult},
 };
 use coordinator_workflow::{FindingKind, Workflow};
 
 use super::{code::Obstacle, repair::Repaired};
-use crate::platform::worker;
 
 /// A state machine and its result.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -300,17 +299,14 @@ impl Check {
 
     /// Handles a reply about the current revision. Returns whether the selected machine has new
     /// findings.
-    pub(super) fn hear(&mut self, answer: worker::Answer) -> bool {
-        let answer = match answer {
-            Ok(Reply::Progress(figures)) => {
+    pub(super) fn hear(&mut self, reply: Reply<request::Saga>) -> bool {
+        let answer = match reply {
+            Reply::Progress(figures) => {
                 self.states = figures.states;
                 return false;
             }
-            Ok(Reply::Saga { json, .. }) => {
-                serde_json::from_str(&json).map_err(|_| Unread::Garbled.to_string())
-            }
-            Ok(Reply::Failed(why)) | Err(why) => Err(why),
-            Ok(_) => Err(Unread::Garbled.to_string()),
+            Reply::Partial(Json(answer)) | Reply::Done(Json(answer)) => Ok(answer),
+            Reply::Failed(why) => Err(why),
         };
 
         // The verdict stands even if the search for fixes fails.
@@ -394,10 +390,9 @@ mod tests {
     #[test]
     #[cfg_attr(playground, ignore)]
     fn an_error_is_marked_only_in_the_revision_that_has_it() {
-        let json =
-            serde_json::to_string(&Answer::BadDefinition(Error::new(3, 1, "wrong"))).unwrap();
+        let answer = Answer::BadDefinition(Error::new(3, 1, "wrong"));
         let mut check = Check::default();
-        assert!(check.is_stale() && check.hear(Ok(Reply::Saga { json, ended: true })));
+        assert!(check.is_stale() && check.hear(Reply::Done(Json(answer))));
         assert_eq!(check.error(), Some(LineError { line: 3, message: "wrong" }));
         check.revision += 1;
         assert!(check.is_stale() && check.error().is_none());

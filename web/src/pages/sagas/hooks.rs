@@ -1,6 +1,6 @@
 //! Connects the view's state to the worker, the URL and the editor.
 
-use coordinator_worker::messages::Request;
+use coordinator_worker::messages::request;
 use gloo_timers::callback::Timeout;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
@@ -59,7 +59,7 @@ async fn check(state: Store, job: LongJob, monitor: Monitor) {
         _ if monitor.is_aborted() => {}
         Ok(input) => {
             let heard = dispatching(&state, move |it| Action::Heard(revision, Box::new(it)));
-            job.start(&Request::Saga { input, settings }, heard);
+            job.start(request::Saga { input, settings }, move |reply| heard.emit(reply));
         }
         Err(problem) => state.dispatch(Action::Unrecorded(revision, problem)),
     }

@@ -13,6 +13,7 @@ use std::{mem, rc::Rc};
 use coordinator_engine::scenario::Link;
 use coordinator_learn::solution::Language;
 use coordinator_saga::Settings;
+use coordinator_worker::messages::{Reply, request};
 use coordinator_worker::saga::Input;
 use coordinator_workflow::{StateId, Workflow};
 use yew::Reducible;
@@ -28,7 +29,7 @@ use crate::{
         python::Python,
         saved::{Draft, Location, SavedDocument, Storage},
     },
-    platform::{runner::Owner, worker::Answer},
+    platform::runner::Owner,
     routes,
     run::store::{Action as RunAction, Move, Transport},
 };
@@ -211,7 +212,7 @@ impl State {
         self.is_typing = is_typing;
     }
 
-    fn hear(&mut self, answer: Answer) {
+    fn hear(&mut self, answer: Reply<request::Saga>) {
         if !Rc::make_mut(&mut self.check).hear(answer) {
             return;
         }

@@ -6,11 +6,11 @@ use std::{
     rc::{Rc, Weak},
 };
 
-use coordinator_worker::messages::Request;
+use coordinator_worker::messages::{AnyReply, AnyRequest, Reply, Request};
 use gloo_timers::callback::Timeout;
 use yew::Callback;
 
-use super::{Answer, WorkerHandle};
+use super::WorkerHandle;
 
 /// The maximum number of workers.
 const MOST_WORKERS: u8 = 4;
@@ -21,15 +21,11 @@ pub(crate) struct PoolHandle(Rc<RefCell<Option<Rc<Pool>>>>);
 
 /// An event from the pool. Requests are identified by their caller-supplied numbers.
 #[derive(Clone, Debug)]
-#[allow(
-    clippy::large_enum_variant,
-    reason = "heard once and kept nowhere; large with 64-bit pointers only"
-)]
-pub(crate) enum PoolNews {
+pub(crate) enum PoolNews<T> {
     /// A worker started a request.
     Taken(usize),
     /// A worker replies to a request.
-    Heard(usize, Answer),
+    Heard(usize, T),
     /// All requests have finished.
     Ended,
 }
@@ -37,17 +33,32 @@ pub(crate) enum PoolNews {
 /// The workers, which are terminated on drop.
 struct Pool {
     workers: Vec<WorkerHandle>,
-    waiting: RefCell<VecDeque<(usize, Request)>>,
+    waiting: RefCell<VecDeque<(usize, AnyRequest)>>,
     /// The number of busy workers.
     busy: RefCell<usize>,
-    heard: Callback<PoolNews>,
+    heard: Callback<PoolNews<AnyReply>>,
     /// The pool's owner, used to drop the pool when it finishes.
     home: Weak<RefCell<Option<Rc<Self>>>>,
 }
 
 impl PoolHandle {
     /// Starts the requests in order, discarding any that are still pending.
-    pub(crate) fn start(&self, requests: VecDeque<(usize, Request)>, heard: Callback<PoolNews>) {
+    pub(crate) fn start<R: Request>(
+        &self,
+        requests: impl Iterator<Item = (usize, R)>,
+        heard: impl Fn(PoolNews<Reply<R>>) + 'static,
+    ) {
+        let decoded = move |news: PoolNews<AnyReply>| {
+            heard(match news {
+                PoolNews::Taken(number) => PoolNews::Taken(number),
+                PoolNews::Heard(number, reply) => PoolNews::Heard(number, reply.decode()),
+                PoolNews::Ended => PoolNews::Ended,
+            });
+        };
+        self.send(requests.map(|(number, it)| (number, it.into())).collect(), decoded.into());
+    }
+
+    fn send(&self, requests: VecDeque<(usize, AnyRequest)>, heard: Callback<PoolNews<AnyReply>>) {
         let count = usize::from(cores()).min(requests.len());
         let pool = Rc::new(Pool {
             workers: (0..count).map(|_| WorkerHandle::default()).collect(),
@@ -94,17 +105,17 @@ fn take(pool: &Rc<Pool>, worker: usize) {
     pool.heard.emit(PoolNews::Taken(number));
     // A strong reference would form a cycle with the pool.
     let weak = Rc::downgrade(pool);
-    let heard = Callback::from(move |answer: Answer| {
+    let heard = Callback::from(move |answer: AnyReply| {
         let Some(pool) = weak.upgrade() else {
             return;
         };
-        let more = matches!(&answer, Ok(reply) if !reply.is_last());
+        let more = !answer.is_last();
         pool.heard.emit(PoolNews::Heard(number, answer));
         if !more {
             take(&pool, worker);
         }
     });
-    pool.workers[worker].ask(&request, heard);
+    pool.workers[worker].send(&request, heard);
 }
 
 /// Drops a finished pool, unless it has already been replaced.

@@ -5,37 +5,24 @@ use std::rc::Rc;
 
 use coordinator_engine::explore::fault_matrix::{FaultClass, ROWS, Row};
 use coordinator_explain::report::CellReport;
-use coordinator_worker::messages::{Reply, Unread};
+use coordinator_worker::messages::{Reply, request};
 use yew::Reducible;
 
-use crate::{platform::worker::Answer, routes::variants::PAXOS_COMMIT};
-
-/// The state of a cell.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Filled {
-    /// The cell has not been searched in this tab.
-    #[default]
-    Not,
-    /// The search is running and has found this many states.
-    Searching(u32),
-    /// The search has finished.
-    Done(Box<CellReport>),
-    /// The search failed with this message.
-    Failed(String),
-}
+use super::job::JobState;
+use crate::routes::variants::PAXOS_COMMIT;
 
 /// The fault matrix results so far.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct FaultMatrix {
     /// The cells, row by row.
-    pub(crate) cells: Vec<Filled>,
+    pub(crate) cells: Vec<JobState<request::Cell>>,
     /// Whether the workers are running.
     pub(crate) running: bool,
 }
 
 impl Default for FaultMatrix {
     fn default() -> Self {
-        Self { cells: vec![Filled::Not; ROWS.len() * FaultClass::ALL.len()], running: false }
+        Self { cells: vec![JobState::Idle; ROWS.len() * FaultClass::ALL.len()], running: false }
     }
 }
 
@@ -59,34 +46,25 @@ impl FaultMatrix {
 
     /// Returns the number of finished cells.
     pub(crate) fn done(&self) -> usize {
-        self.cells.iter().filter(|cell| matches!(cell, Filled::Done(_))).count()
+        self.cells.iter().filter(|cell| cell.output().is_some()).count()
     }
 
     /// Returns the index and report of each finished cell.
     pub(crate) fn reports(&self) -> Vec<(usize, &CellReport)> {
         let cells = self.cells.iter().enumerate();
-        cells
-            .filter_map(|(place, cell)| match cell {
-                Filled::Done(report) => Some((place, &**report)),
-                _ => None,
-            })
-            .collect()
+        cells.filter_map(|(place, cell)| Some((place, cell.output()?))).collect()
     }
 }
 
 /// An update to the [`FaultMatrix`].
 #[derive(Clone, Debug)]
-#[allow(
-    clippy::large_enum_variant,
-    reason = "heard once and kept nowhere; large with 64-bit pointers only"
-)]
 pub(crate) enum News {
     /// The workers started on the whole table. If every cell is finished, they are all cleared.
     Begun,
     /// A worker started a cell.
     Taken(usize),
     /// A worker replied about a cell.
-    Heard(usize, Answer),
+    Heard(usize, Reply<request::Cell>),
     /// All workers have ended.
     Ended,
 }
@@ -104,24 +82,19 @@ impl Reducible for FaultMatrix {
                 next.running = true;
             }
             News::Taken(place) => {
-                next.cells[place] = Filled::Searching(0);
+                next.cells[place] = JobState::Running(None);
                 next.running = true;
             }
-            News::Heard(place, answer) => {
+            News::Heard(place, reply) => {
                 // Saved results may refer to a cell that does not exist.
                 let Some(cell) = next.cells.get_mut(place) else { return self };
-                *cell = match answer {
-                    Ok(Reply::Progress(figures)) => Filled::Searching(figures.states),
-                    Ok(Reply::Cell(cell)) => Filled::Done(Box::new(cell)),
-                    Ok(Reply::Failed(why)) | Err(why) => Filled::Failed(why),
-                    Ok(_) => Filled::Failed(Unread::Garbled.to_string()),
-                };
+                cell.hear(reply);
             }
             News::Ended => {
                 next.running = false;
                 for cell in &mut next.cells {
-                    if matches!(cell, Filled::Searching(_)) {
-                        *cell = Filled::Not;
+                    if cell.is_running() {
+                        *cell = JobState::Idle;
                     }
                 }
             }
@@ -152,7 +125,7 @@ mod tests {
     #[test]
     fn a_cell_that_there_is_not_changes_nothing() {
         let table = Rc::new(FaultMatrix::default());
-        let heard = News::Heard(table.cells.len(), Ok(Reply::Cell(cell())));
+        let heard = News::Heard(table.cells.len(), Reply::Done(cell()));
         assert!(Rc::ptr_eq(&table.clone().reduce(heard), &table));
     }
 
@@ -162,19 +135,19 @@ mod tests {
             News::Begun,
             News::Taken(0),
             News::Taken(1),
-            News::Heard(0, Ok(Reply::Cell(cell()))),
+            News::Heard(0, Reply::Done(cell())),
             News::Ended,
         ];
         let table = news.into_iter().fold(Rc::new(FaultMatrix::default()), Reducible::reduce);
         assert!(!table.running);
-        assert_eq!((table.done(), &table.cells[1]), (1, &Filled::Not));
+        assert_eq!((table.done(), &table.cells[1]), (1, &JobState::Idle));
     }
 
     #[test]
     fn a_full_table_is_filled_from_the_beginning() {
         let mut table = Rc::new(FaultMatrix::default());
         for place in 0..table.cells.len() {
-            table = table.reduce(News::Heard(place, Ok(Reply::Cell(cell()))));
+            table = table.reduce(News::Heard(place, Reply::Done(cell())));
         }
         let one = table.clone().reduce(News::Taken(0));
         assert_eq!((one.done(), one.running), (one.cells.len() - 1, true));

@@ -3,97 +3,115 @@
 use std::rc::Rc;
 
 use coordinator_explain::report::CaseReport;
-use coordinator_worker::messages::{Figures, Reply, Request};
+use coordinator_worker::messages::{Figures, Reply, Request, request};
 use yew::Reducible;
 
-use crate::platform::worker::Answer;
-
-/// The status of a job.
+/// The status of a request of the type `R`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[allow(clippy::large_enum_variant, reason = "the page has some; large with 64-bit pointers only")]
-pub(crate) enum Progress {
-    /// No job was requested.
+pub(crate) enum JobState<R: Request> {
+    /// The job has not started.
     #[default]
     Idle,
-    /// The job is running.
-    Running(Figures),
+    /// The job is running. The statistics are `None` until the first progress reply.
+    Running(Option<Figures>),
     /// The job has finished.
-    Done(Reply),
-    /// The job failed. The reason is a sentence fragment.
+    Done(R::Output),
+    /// The job could not start or the worker stopped. The reason is a sentence fragment.
     Failed(String),
 }
 
+impl<R: Request> JobState<R> {
+    /// Takes a reply of the worker, and returns its partial result if it is one.
+    pub(crate) fn hear(&mut self, reply: Reply<R>) -> Option<R::Partial> {
+        *self = match reply {
+            Reply::Partial(part) => return Some(part),
+            Reply::Progress(figures) => Self::Running(Some(figures)),
+            Reply::Done(output) => Self::Done(output),
+            Reply::Failed(why) => Self::Failed(why),
+        };
+        None
+    }
+
+    pub(crate) const fn is_running(&self) -> bool {
+        matches!(self, Self::Running(_))
+    }
+
+    /// Returns the number of states that a running search has reported.
+    pub(crate) fn states(&self) -> u64 {
+        if let Self::Running(Some(figures)) = self { figures.states.into() } else { 0 }
+    }
+
+    /// Returns the result, once there is one.
+    pub(crate) const fn output(&self) -> Option<&R::Output> {
+        if let Self::Done(output) = self { Some(output) } else { None }
+    }
+}
+
 /// The latest request and its status.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Job {
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Job<R: Request> {
     /// The latest request.
-    pub(crate) asked: Option<Request>,
+    pub(crate) asked: Option<R>,
     /// The status of that request.
-    pub(crate) progress: Progress,
-    /// The smaller cases that a check has answered, the smallest first. A conclusive result clears
-    /// them.
-    pub(crate) cases: Vec<CaseReport>,
+    pub(crate) state: JobState<R>,
+    /// Its latest partial result.
+    partial: Option<R::Partial>,
+}
+
+impl<R: Request> Default for Job<R> {
+    fn default() -> Self {
+        Self { asked: None, state: JobState::Idle, partial: None }
+    }
 }
 
 /// An update to a [`Job`].
 #[derive(Clone, Debug)]
-#[allow(clippy::large_enum_variant, reason = "large with 64-bit pointers only")]
-pub(crate) enum News {
+pub(crate) enum News<R: Request> {
     /// The job started.
-    Asked(Request),
+    Asked(R),
     /// The worker replied.
-    Heard(Answer),
+    Heard(Reply<R>),
     /// The job was stopped before it started, or its result was discarded.
     Withdrawn,
 }
 
-impl Reducible for Job {
-    type Action = News;
+impl<R: Request> Reducible for Job<R> {
+    type Action = News<R>;
 
-    fn reduce(self: Rc<Self>, news: News) -> Rc<Self> {
-        let asked = self.asked.clone();
-        let progress = match news {
+    fn reduce(self: Rc<Self>, news: News<R>) -> Rc<Self> {
+        Rc::new(match news {
             News::Asked(request) => {
-                let progress = Progress::Running(Figures::default());
-                return Self { asked: Some(request), progress, cases: vec![] }.into();
+                Self { asked: Some(request), state: JobState::Running(None), partial: None }
             }
-            News::Heard(Ok(Reply::Cases(cases))) => {
-                return Self { asked, progress: self.progress.clone(), cases }.into();
+            News::Heard(reply) => {
+                let mut next = Rc::unwrap_or_clone(self);
+                next.partial = next.state.hear(reply).or(next.partial);
+                next
             }
-            News::Withdrawn => return Rc::default(),
-            News::Heard(Ok(Reply::Progress(figures))) => Progress::Running(figures),
-            News::Heard(Ok(Reply::Failed(why)) | Err(why)) => Progress::Failed(why),
-            News::Heard(Ok(reply)) => Progress::Done(reply),
-        };
-
-        let is_conclusive =
-            matches!(&progress, Progress::Done(Reply::Checked(checked)) if checked.is_conclusive());
-        let cases = if is_conclusive { vec![] } else { self.cases.clone() };
-        Self { asked, progress, cases }.into()
+            News::Withdrawn => Self::default(),
+        })
     }
 }
 
-impl Job {
+impl<R: Request> Job<R> {
     /// Returns whether the job is running.
     pub(crate) const fn is_running(&self) -> bool {
-        matches!(self.progress, Progress::Running(_))
+        self.state.is_running()
     }
 
-    /// Returns the link of the run that the job found, if any.
-    pub(crate) fn found(&self) -> Option<String> {
-        match &self.progress {
-            Progress::Done(Reply::Checked(checked)) => checked.report.link.clone(),
-            Progress::Done(Reply::Judged(judged)) => judged.failure.as_ref()?.run.clone(),
-            _ => None,
-        }
+    /// Returns the result, if `request` is the latest request.
+    pub(crate) fn answer(&self, request: Option<&R>) -> Option<&R::Output> {
+        self.state.output().filter(|_| self.asked.as_ref() == request)
     }
+}
 
-    /// Returns the reply, if `request` is the latest request.
-    pub(crate) fn answer(&self, request: Option<&Request>) -> Option<&Reply> {
-        match &self.progress {
-            Progress::Done(reply) if self.asked.as_ref() == request => Some(reply),
-            _ => None,
-        }
+impl Job<request::Check> {
+    /// Returns the smaller cases that the check has answered, the smallest first. A conclusive result
+    /// replaces them.
+    pub(crate) fn cases(&self) -> &[CaseReport] {
+        let is_conclusive =
+            self.state.output().is_some_and(coordinator_worker::messages::Checked::is_conclusive);
+        self.partial.as_deref().filter(|_| !is_conclusive).unwrap_or_default()
     }
 }
 
@@ -101,21 +119,18 @@ impl Job {
 mod tests {
     use super::*;
 
-    fn told(news: impl IntoIterator<Item = News>) -> Rc<Job> {
-        news.into_iter().fold(Rc::default(), Reducible::reduce)
-    }
-
     #[test]
     fn an_answer_belongs_to_what_was_asked() {
-        let ask = |text: &str| Request::Read { name: String::new(), text: text.into() };
-        let reply = Reply::Read("1a".into());
-        let job = told([News::Asked(ask("a")), News::Heard(Ok(reply.clone()))]);
-        assert_eq!(job.answer(Some(&ask("a"))), Some(&reply));
+        let ask = |text: &str| request::CleanScript { text: text.into() };
+        let output = String::from("T1: r(x)");
+        let news = [News::Asked(ask("a")), News::Heard(Reply::Done(output.clone()))];
+        let job = news.into_iter().fold(Rc::<Job<_>>::default(), Reducible::reduce);
+        assert_eq!(job.answer(Some(&ask("a"))), Some(&output));
         assert_eq!(job.answer(Some(&ask("b"))), None, "something else was asked");
         assert_eq!(job.answer(None), None);
         let again = job.reduce(News::Asked(ask("a")));
         assert!(again.is_running() && again.answer(Some(&ask("a"))).is_none());
-        let failed = again.reduce(News::Heard(Err("the worker stopped".into())));
-        assert_eq!(failed.progress, Progress::Failed("the worker stopped".into()));
+        let failed = again.reduce(News::Heard(Reply::Failed("the worker stopped".into())));
+        assert_eq!(failed.state, JobState::Failed("the worker stopped".into()));
     }
 }

@@ -7,26 +7,14 @@ use coordinator_engine::{
     scenario::Scenario,
 };
 use coordinator_explain::report::{CaseReport, SearchResult};
-use coordinator_worker::messages::{Checked, Figures, Reply, Unread};
+use coordinator_worker::messages::{Checked, Reply, request};
 use yew::Reducible;
 
-use super::{check_names, preset::Search};
-use crate::{platform::worker::Answer, routes::link};
+use super::{check_names, job::JobState, preset::Search};
+use crate::routes::link;
 
 /// The status of a search.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[allow(clippy::large_enum_variant, reason = "the page has one; large with 64-bit pointers only")]
-pub(crate) enum Stage {
-    /// No search has started.
-    #[default]
-    Idle,
-    /// The search is running. The statistics are `None` until the first progress reply.
-    Running(Option<Figures>),
-    /// The search has finished.
-    Done(Checked),
-    /// The search could not start or the worker stopped, with an error message.
-    Failed(String),
-}
+pub(crate) type Stage = JobState<request::Check>;
 
 /// A question that the checker answers with a yes or a no.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -185,7 +173,7 @@ pub(crate) enum News {
     /// The search was replaced by a smaller case with these changes.
     Reduced(String, SearchSettings, Vec<Change>),
     /// The worker replied.
-    Heard(Answer),
+    Heard(Reply<request::Check>),
     /// The search was stopped before it started.
     Withdrawn,
 }
@@ -214,15 +202,9 @@ impl Reducible for SearchState {
                     merge_change(&mut next.changes, change);
                 }
             }
-            News::Heard(Ok(Reply::Cases(cases))) => next.cases = cases,
-            News::Heard(answer) => {
-                next.stage = match answer {
-                    Ok(Reply::Progress(figures)) => Stage::Running(Some(figures)),
-                    Ok(Reply::Checked(checked)) => Stage::Done(checked),
-                    Ok(Reply::Failed(why)) | Err(why) => Stage::Failed(why),
-                    Ok(_) => Stage::Failed(Unread::Garbled.to_string()),
-                };
-
+            News::Heard(Reply::Partial(cases)) => next.cases = cases,
+            News::Heard(reply) => {
+                next.stage.hear(reply);
                 if let (Some(preset), Stage::Done(checked)) = (&mut next.preset, &next.stage) {
                     preset.results.push(checked.clone());
                 }
@@ -253,6 +235,7 @@ pub(super) fn merge_change(changes: &mut Vec<Change>, change: Change) {
 #[cfg(test)]
 mod tests {
     use coordinator_explain::report::SearchReport;
+    use coordinator_worker::messages::Figures;
 
     use super::*;
 
@@ -286,7 +269,7 @@ mod tests {
             scope: Scope::Single,
             verdict: None,
         };
-        News::Heard(Ok(Reply::Checked(checked)))
+        News::Heard(Reply::Done(checked))
     }
 
     fn case(link: &str, participants: usize) -> News {
@@ -327,11 +310,11 @@ mod tests {
     fn a_search_is_too_large_once_it_has_many_states() {
         let running = |states| {
             let figures = Figures { states, ..Figures::default() };
-            told([asked("1"), News::Heard(Ok(Reply::Progress(figures)))])
+            told([asked("1"), News::Heard(Reply::Progress(figures))])
         };
         assert!(!running(LONG - 1).is_too_large());
         assert!(running(LONG).is_too_large());
-        let restarted = News::Heard(Ok(Reply::Progress(Figures::of_states(1))));
+        let restarted = News::Heard(Reply::Progress(Figures::of_states(1)));
         assert!(running(LONG).reduce(restarted).is_too_large());
     }
 
@@ -344,11 +327,11 @@ mod tests {
             why: None,
             link: None,
         };
-        let running = told([asked("1"), News::Heard(Ok(Reply::Cases(vec![report])))]);
+        let running = told([asked("1"), News::Heard(Reply::Partial(vec![report]))]);
         assert_eq!((&running.stage, running.result()), (&Stage::Running(None), None));
         let kept = |news| running.clone().reduce(news).cases.len();
         assert_eq!([SearchResult::Stopped, SearchResult::Limit].map(checked).map(kept), [1, 1]);
-        assert_eq!(kept(News::Heard(Err("the worker stopped".into()))), 1);
+        assert_eq!(kept(News::Heard(Reply::Failed("the worker stopped".into()))), 1);
         assert_eq!([SearchResult::None, SearchResult::Found].map(checked).map(kept), [0, 0]);
         assert_eq!([asked("2"), case("2", 2)].map(kept), [0, 0]);
     }
@@ -363,7 +346,7 @@ mod tests {
 
     #[test]
     fn what_was_found_is_gone_once_something_else_is_asked() {
-        let failed = News::Heard(Err("the worker stopped".into()));
+        let failed = News::Heard(Reply::Failed("the worker stopped".into()));
         let state = told([asked("1"), failed]);
         assert_eq!(state.stage, Stage::Failed("the worker stopped".into()));
         let state = state.reduce(asked("2"));

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use coordinator_engine::scenario::Link;
 use coordinator_explain::export::{self, Format, FormatInfo};
 use coordinator_protocols::protocol::Level;
-use coordinator_worker::messages::{Reply, Request, Unread};
+use coordinator_worker::messages::request;
 use yew::prelude::*;
 
 use super::{
@@ -13,7 +13,7 @@ use super::{
     share::{downloads, revealed},
 };
 use crate::{
-    platform::worker::{Answer, WorkerHandle},
+    platform::worker::WorkerHandle,
     run::{model::run::Run, store::Dispatch},
     widgets::picture,
 };
@@ -96,11 +96,7 @@ fn write(
     let (run, worker) = (props.run.clone(), props.worker.clone());
     Callback::from(move |_: MouseEvent| {
         let link = Link::new(run.scenario().clone()).code();
-        let answered = written.reform(|answer: Answer| match answer {
-            Ok(Reply::Written(text)) => Ok(text),
-            Ok(Reply::Failed(why)) | Err(why) => Err(why),
-            Ok(_) => Err(Unread::Garbled.to_string()),
-        });
-        worker.ask(&Request::Write { link, format: format.info().id.into() }, answered);
+        let (format, written) = (format.info().id.into(), written.clone());
+        worker.fetch(request::Write { link, format }, move |text| written.emit(text));
     })
 }

@@ -1,8 +1,8 @@
 //! Imports a run from a selected, dropped or pasted file or link.
 
 use coordinator_worker::{
-    input::Destination,
-    messages::{Reply, Request, Unread},
+    input::{Destination, Imported},
+    messages::request,
 };
 use wasm_bindgen::JsCast;
 use web_sys::{ClipboardEvent, DataTransfer, DragEvent, Element, Event, EventTarget, File};
@@ -10,10 +10,7 @@ use yew::prelude::*;
 
 use crate::{
     hooks::use_listener::use_listener,
-    platform::{
-        chunks, files, page,
-        worker::{Answer, WorkerHandle},
-    },
+    platform::{chunks, files, page, worker::WorkerHandle},
     routes,
     run::{
         opening,
@@ -48,16 +45,14 @@ fn open_text(
     let dispatch = dispatch.clone();
     let received = text.clone();
 
-    let answered = move |answer: Answer| {
-        let (why, destination) = match answer {
-            Ok(Reply::Read(link)) => return open_link(&link, &dispatch),
-            Ok(Reply::Misplaced { why, destination }) => (why, Some(destination)),
-            Ok(Reply::Failed(why)) | Err(why) => (why, None),
-            Ok(_) => (Unread::Garbled.to_string(), None),
+    worker.fetch(request::Read { name, text }, move |read| {
+        let (why, destination) = match read {
+            Ok(Imported::Run(link)) => return open_link(&link, &dispatch),
+            Ok(Imported::Misplaced { why, destination }) => (why, Some(destination)),
+            Err(why) => (why, None),
         };
         dispatch.dispatch(refusal(received.clone(), &place, &why, destination));
-    };
-    worker.ask(&Request::Read { name, text }, Callback::from(answered));
+    });
 }
 
 /// Opens a link here, or on the page that it belongs to, such as the Lab.

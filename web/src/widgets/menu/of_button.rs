@@ -117,6 +117,7 @@ mod tests {
     use yew::Reducible as _;
 
     use super::*;
+    use crate::run::store::Move;
     use crate::{
         run::{
             model::at_cursor::AtCursor,

@@ -4,11 +4,11 @@ use coordinator_learn::{
     homework::{KeySearch, Outcome},
     task_link::TaskLink,
 };
-use coordinator_worker::messages::{Reply, Request, Unread};
+use coordinator_worker::messages::{Checked, request};
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
-use crate::{hooks::use_worker::use_worker, platform::worker::Answer, routes};
+use crate::{hooks::use_worker::use_worker, routes};
 
 /// The pause in typing after which the first search starts, in milliseconds.
 const PAUSE: u32 = 300;
@@ -32,18 +32,12 @@ pub(super) fn AnswerKey(AnswerKeyProps { task, url }: &AnswerKeyProps) -> Html {
     use_effect_with((*search).clone().ok(), move |search| {
         let timer = search.clone().and_then(|search| {
             let (link, settings) = search.pending()?;
-            let on_answer = Callback::from(move |answer: Answer| {
-                let result = match answer {
-                    Ok(reply) if !reply.is_last() => return,
-                    Ok(Reply::Checked(checked)) => Ok(checked.report.link),
-                    Ok(Reply::Failed(why)) | Err(why) => Err(why),
-                    Ok(_) => Err(Unread::Garbled.to_string()),
-                };
+            let on_result = move |result: Result<Checked, String>| {
                 let mut next = search.clone();
-                next.record(result);
+                next.record(result.map(|checked| checked.report.link));
                 setter.set(Ok(next));
-            });
-            let ask = move || _ = worker.ask(&Request::Check { link, settings }, on_answer);
+            };
+            let ask = move || worker.fetch(request::Check { link, settings }, on_result);
             Some(Timeout::new(pause.replace(0), ask))
         });
         move || drop(timer)

@@ -12,7 +12,7 @@ use super::{
     minimise::{minimise, minimise_case},
     parse_scenario, programs,
 };
-use crate::messages::{Checked, Figures, Reply};
+use crate::messages::{Checked, Figures, Reply, request};
 
 /// A job that searches every schedule.
 pub(super) struct Checking {
@@ -22,14 +22,14 @@ pub(super) struct Checking {
 }
 
 impl Checking {
-    pub(super) fn new(link: &str, settings: SearchSettings) -> Result<Self, String> {
-        let job = JobBuilder::new(parse_scenario(link)?, settings).start();
+    pub(super) fn new(request::Check { link, settings }: request::Check) -> Result<Self, String> {
+        let job = JobBuilder::new(parse_scenario(&link)?, settings).start();
         Ok(Self { job: job.map_err(|error| error.to_string())?, reported_cases: 0 })
     }
 
     /// Returns the smaller cases if there is a new one, or else the result if the check has
     /// finished.
-    fn reply(&mut self, figures: Figures) -> Option<Reply> {
+    fn reply(&mut self, figures: Figures) -> Option<Reply<request::Check>> {
         let Self { job, reported_cases } = self;
         let (query, mut cases) = (job.query(), job.smaller_cases());
         if cases.len() > *reported_cases {
@@ -37,7 +37,7 @@ impl Checking {
             for case in &mut cases {
                 minimise_case(case, query);
             }
-            return Some(Reply::Cases(cases));
+            return Some(Reply::Partial(cases));
         }
 
         let mut report = job.is_finished().then(|| job.report())?;
@@ -64,12 +64,18 @@ impl Checking {
             checked.remarks = programs::unreached(program, reached);
             checked.remarks.extend(programs::size_conditions(&setup, reached));
         }
-        Some(Reply::Checked(checked))
+        Some(Reply::Done(checked))
     }
 }
 
 impl Work for Checking {
-    fn advance(&mut self, figures: &mut Figures, age: &dyn Fn() -> f64) -> Option<Reply> {
+    type Request = request::Check;
+
+    fn advance(
+        &mut self,
+        figures: &mut Figures,
+        age: &dyn Fn() -> f64,
+    ) -> Option<Reply<request::Check>> {
         self.job.advance(SLICE);
         let progress = self.job.progress();
         // A proof has no depth. Any depth that the job reports comes from one of its preliminary
@@ -81,7 +87,7 @@ impl Work for Checking {
 
     /// Returns the partial result. The `latest` statistics are replaced if they belong to a smaller
     /// case.
-    fn stopped(&self, latest: Figures) -> Reply {
+    fn stopped(&self, latest: Figures) -> Reply<request::Check> {
         let report = self.job.report();
         let search = &report.check.search;
         let figures = if u64::from(latest.states) == search.states {
@@ -97,6 +103,6 @@ impl Work for Checking {
         };
 
         let verdict = report.verdict(self.job.query(), false);
-        Reply::Checked(Checked::new(report, verdict, figures))
+        Reply::Done(Checked::new(report, verdict, figures))
     }
 }

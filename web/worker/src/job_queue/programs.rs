@@ -16,7 +16,7 @@ use coordinator_learn::{
 use coordinator_protocols::{num::bounded, protocol::Setup};
 
 use super::{SLICE, Work, parse_scenario};
-use crate::messages::{Figures, Judged, Remark, Reply, Weighed};
+use crate::messages::{Figures, Judged, Remark, Reply, Weighed, request};
 
 fn remark(Span { at, start, end }: Span, words: String) -> Remark {
     Remark { line: at.line, start, end, words }
@@ -47,32 +47,35 @@ pub(super) struct Judging {
 }
 
 impl Judging {
-    pub(super) fn new(
-        text: &str,
-        checks: &[Check],
-        mistakes: Vec<KnownMistake>,
-    ) -> Result<Self, String> {
-        let program = Program::parse(text)
+    pub(super) fn new(request: request::Judge) -> Result<Self, String> {
+        let request::Judge { text, checks, mistakes } = request;
+        let program = Program::parse(&text)
             .map_err(|errors| errors.first().map_or_else(String::new, ToString::to_string))?;
-        let search = StageSearch::new(&program, checks)?;
+        let search = StageSearch::new(&program, &checks)?;
         Ok(Self { program, mistakes, search })
     }
 }
 
 impl Work for Judging {
-    fn advance(&mut self, figures: &mut Figures, _: &dyn Fn() -> f64) -> Option<Reply> {
+    type Request = request::Judge;
+
+    fn advance(
+        &mut self,
+        figures: &mut Figures,
+        _: &dyn Fn() -> f64,
+    ) -> Option<Reply<request::Judge>> {
         let result = self.search.advance(SLICE);
         *figures = Figures::of_states(self.search.states());
 
         Some(match result {
             Err(why) => Reply::Failed(why),
             Ok(None) => return None,
-            Ok(Some(Ok(()))) => Reply::Judged(Judged {
+            Ok(Some(Ok(()))) => Reply::Done(Judged {
                 failure: None,
                 mistake: None,
                 remarks: unreached(&self.program, self.search.reached()),
             }),
-            Ok(Some(Err(failure))) => Reply::Judged(Judged {
+            Ok(Some(Err(failure))) => Reply::Done(Judged {
                 mistake: failure.mistake(&self.mistakes),
                 failure: Some(failure),
                 remarks: vec![],
@@ -88,8 +91,8 @@ pub(super) struct Weighing {
 }
 
 impl Weighing {
-    pub(super) fn new(link: &str, settings: SearchSettings) -> Result<Self, String> {
-        let query = settings.of(parse_scenario(link)?);
+    pub(super) fn new(request::Writes { link, settings }: request::Writes) -> Result<Self, String> {
+        let query = settings.of(parse_scenario(&link)?);
         let search =
             WriteSearch::new(std::slice::from_ref(&query)).map_err(|why| why.to_string())?;
         Ok(Self { query, search })
@@ -97,7 +100,13 @@ impl Weighing {
 }
 
 impl Work for Weighing {
-    fn advance(&mut self, figures: &mut Figures, _: &dyn Fn() -> f64) -> Option<Reply> {
+    type Request = request::Writes;
+
+    fn advance(
+        &mut self,
+        figures: &mut Figures,
+        _: &dyn Fn() -> f64,
+    ) -> Option<Reply<request::Writes>> {
         let result = self.search.advance(SLICE);
         *figures = Figures::of_states(self.search.states());
 
@@ -109,7 +118,7 @@ impl Work for Weighing {
     }
 
     /// Returns the results so far.
-    fn stopped(&self, _: Figures) -> Reply {
+    fn stopped(&self, _: Figures) -> Reply<request::Writes> {
         let report = WritesReport::new(&self.query, &self.search);
         let writes = self.search.writes();
         let unknown = writes.iter().filter(|(_, need)| *need == Need::Unknown).count();
@@ -118,7 +127,7 @@ impl Work for Weighing {
             is_needless.then(|| remark(write.span, report.sentence))
         });
 
-        Reply::Weighed(Weighed {
+        Reply::Done(Weighed {
             writes: bounded(writes.len()),
             unknown: bounded(unknown),
             remarks: needless.collect(),

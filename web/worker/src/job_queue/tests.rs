@@ -3,13 +3,14 @@ use coordinator_engine::{
         narrate,
         verdict::{Ruling, Verdict},
     },
-    explore::{Change, Goal, Grain, QueryError, QueryLimit, Symptom},
+    explore::{Change, Goal, Grain, QueryError, QueryLimit, SearchSettings, Symptom},
     fault::Budget,
     program::Program,
     scenario::{Draft, entry},
     simulate::simulate,
 };
 use coordinator_explain::{
+    batch::{FaultRates, MachineFaults},
     export::Format,
     report::{SearchResult, grouped},
 };
@@ -17,7 +18,10 @@ use coordinator_lab::TEMPLATES;
 use coordinator_learn::{blocks::Check, stage::KnownMistake};
 
 use super::*;
-use crate::messages::{Checked, Remark};
+use crate::{
+    input::Imported,
+    messages::{Checked, Remark},
+};
 
 mod notes;
 mod reductions;
@@ -27,15 +31,15 @@ fn code(name: &str) -> String {
 }
 
 /// The reply to a request that is short.
-fn answer(request: Request) -> Reply {
+fn answer<R: Request>(request: R) -> Reply<R> {
     let (ticket, reply) =
-        JobQueue::default().hear(7, request, 0.0).expect("it is answered at once");
+        JobQueue::default().hear(7, request.into(), 0.0).expect("it is answered at once");
     assert_eq!(ticket, 7);
-    reply
+    reply.decode()
 }
 
 /// Works until the last reply; time goes on by 10 ms whenever somebody looks at the clock.
-fn finished(queue: &mut JobQueue) -> (Ticket, Reply) {
+fn finished(queue: &mut JobQueue) -> (Ticket, AnyReply) {
     let time = std::cell::Cell::new(0.0);
     let now = || {
         time.set(time.get() + 10.0);
@@ -52,33 +56,37 @@ fn finished(queue: &mut JobQueue) -> (Ticket, Reply) {
 
 fn checked(link: String, settings: SearchSettings) -> Checked {
     let mut queue = JobQueue::default();
-    assert_eq!(queue.hear(3, Request::Check { link, settings }, 0.0), None);
+    assert_eq!(queue.hear(3, request::Check { link, settings }.into(), 0.0), None);
     let (ticket, reply) = finished(&mut queue);
     assert_eq!(ticket, 3);
     assert!(queue.is_idle());
-    match reply {
-        Reply::Checked(checked) => checked,
-        other => panic!("it is searched: {other:?}"),
-    }
+    output::<request::Check>(reply)
+}
+
+fn output<R: Request>(reply: AnyReply) -> R::Output {
+    reply.decode::<R>().result().expect("it is the last reply").expect("it is answered")
 }
 
 #[test]
 fn a_run_written_as_json_is_read_as_the_same_run() {
     let link = code("2pc-partition");
-    let written = answer(Request::Write { link: link.clone(), format: "json".into() });
-    let Reply::Written(text) = written else {
+    let written = answer(request::Write { link: link.clone(), format: "json".into() });
+    let Reply::Done(text) = written else {
         panic!("it is written: {written:?}");
     };
-    assert_eq!(answer(Request::Read { name: String::new(), text }), Reply::Read(link));
+    assert_eq!(
+        answer(request::Read { name: String::new(), text }),
+        Reply::Done(Imported::Run(link))
+    );
 }
 
 #[test]
 fn every_format_is_written_of_the_run_that_was_asked_for() {
     let trace = simulate(&entry("2pc-commit").expect("it is in the library").scenario());
     let write =
-        |format: &str| answer(Request::Write { link: code("2pc-commit"), format: format.into() });
+        |format: &str| answer(request::Write { link: code("2pc-commit"), format: format.into() });
     for format in Format::ALL {
-        assert_eq!(write(format.info().id), Reply::Written(format.write(&trace)));
+        assert_eq!(write(format.info().id), Reply::Done(format.write(&trace)));
     }
     assert_eq!(write("pdf"), Reply::Failed("unknown export format `pdf`".into()));
 }
@@ -86,20 +94,17 @@ fn every_format_is_written_of_the_run_that_was_asked_for() {
 #[test]
 fn what_cannot_be_read_is_refused_with_a_reason() {
     let refused =
-        answer(Request::Read { name: String::new(), text: "{ \"coordinator\": 9 }".into() });
+        answer(request::Read { name: String::new(), text: "{ \"coordinator\": 9 }".into() });
     assert!(matches!(refused, Reply::Failed(why) if why.contains("version 9")));
+    let (rates, machine_faults) = (FaultRates::default(), MachineFaults::default());
     for request in [
-        Request::Write { link: "1!".into(), format: "json".into() },
-        Request::Shrink { link: "1!".into() },
-        Request::Check { link: "1!".into(), settings: SearchSettings::default() },
-        Request::Batch {
-            link: "1!".into(),
-            rates: FaultRates::default(),
-            machine_faults: MachineFaults::default(),
-            seeds: (0, 1),
-        },
+        request::Write { link: "1!".into(), format: "json".into() }.into(),
+        request::Shrink { link: "1!".into() }.into(),
+        request::Check { link: "1!".into(), settings: SearchSettings::default() }.into(),
+        request::Batch { link: "1!".into(), rates, machine_faults, seeds: (0, 1) }.into(),
     ] {
-        assert!(matches!(answer(request), Reply::Failed(why) if why.contains('!')));
+        let response = JobQueue::default().hear(1, request, 0.0);
+        assert!(matches!(response, Some((1, AnyReply::Failed(why))) if why.contains('!')));
     }
 }
 
@@ -144,30 +149,31 @@ fn a_search_tells_how_far_it_is_and_can_be_stopped() {
     let budget = Budget { crashes: 3, recoveries: 3, losses: 3, ..Budget::default() };
     let settings = SearchSettings { budget, goal: Goal::Violated, ..SearchSettings::default() };
     let link = code("2pc-commit");
-    assert_eq!(queue.hear(1, Request::Check { link: link.clone(), settings }, 0.0), None);
+    assert_eq!(queue.hear(1, request::Check { link: link.clone(), settings }.into(), 0.0), None);
     let time = std::cell::Cell::new(0.0);
     let now = || {
         time.set(time.get() + TURN_MS);
         time.get()
     };
     let told = std::iter::repeat_with(|| queue.work(now)).flatten().next();
-    assert!(matches!(told, Some((1, Reply::Progress(it))) if it.states > 0), "{told:?}");
+    assert!(matches!(told, Some((1, AnyReply::Progress(it))) if it.states > 0), "{told:?}");
     // A short request is answered while a search is running.
-    let written = queue.hear(2, Request::Write { link, format: "json".into() }, 0.0);
-    assert!(matches!(written, Some((2, Reply::Written(_)))));
-    let Some((1, Reply::Checked(stopped))) = queue.hear(4, Request::Stop { ticket: 1 }, 0.0) else {
-        panic!("it says what it knows");
+    let written = queue.hear(2, request::Write { link, format: "json".into() }.into(), 0.0);
+    assert!(matches!(written, Some((2, AnyReply::Done(_)))));
+    let Some((1, stopped)) = queue.hear(4, AnyRequest::Stop(1), 0.0) else {
+        panic!("the check is still running");
     };
+    let stopped = output::<request::Check>(stopped);
     assert_eq!(stopped.report.result, SearchResult::Stopped);
     assert_eq!(stopped.report.states, u64::from(stopped.figures.states));
     assert!(queue.is_idle());
-    assert_eq!(queue.hear(5, Request::Stop { ticket: 1 }, 0.0), None, "it is gone already");
+    assert_eq!(queue.hear(5, AnyRequest::Stop(1), 0.0), None, "it is gone already");
 }
 
 #[test]
 fn a_question_that_contradicts_itself_is_refused_with_a_reason() {
     let settings = SearchSettings { symmetry: true, ..SearchSettings::default() };
-    let refused = answer(Request::Check { link: code("2pc-commit"), settings });
+    let refused = answer(request::Check { link: code("2pc-commit"), settings });
     assert_eq!(refused, Reply::Failed(QueryError::SymmetryWithBlocked.to_string()));
 }
 
@@ -175,10 +181,10 @@ fn a_question_that_contradicts_itself_is_refused_with_a_reason() {
 fn a_goal_is_put_into_words_or_refused() {
     let asked = |text: &str| {
         let settings = SearchSettings { goal: Goal::of_text(text), ..SearchSettings::default() };
-        answer(Request::Goal { link: code("2pc-commit"), settings })
+        answer(request::Goal { link: code("2pc-commit"), settings })
     };
-    assert_eq!(asked("up(C) and blocked(p1)"), Reply::Goal("C is up, and p1 is blocked".into()));
-    assert_eq!(asked("commit"), Reply::Goal("a decision to commit".into()));
+    assert_eq!(asked("up(C) and blocked(p1)"), Reply::Done("C is up, and p1 is blocked".into()));
+    assert_eq!(asked("commit"), Reply::Done("a decision to commit".into()));
     for (text, why) in [
         ("blockd(p1)", "column 1: unknown condition `blockd`. Did you mean `blocked`?"),
         ("faults > 1", "fault budget"),
@@ -188,11 +194,8 @@ fn a_goal_is_put_into_words_or_refused() {
 }
 
 fn cell_of(variant: &str, class: &str) -> CellReport {
-    let mut queue = JobQueue::default();
-    let request = Request::Cell { variant: variant.into(), class: class.into(), memory: 64 };
-    assert_eq!(queue.hear(9, request, 0.0), None);
-    match finished(&mut queue) {
-        (9, Reply::Cell(cell)) => cell,
+    match searched(request::Cell { variant: variant.into(), class: class.into(), memory: 64 }) {
+        Reply::Done(cell) => cell,
         other => panic!("it is searched: {other:?}"),
     }
 }
@@ -211,7 +214,7 @@ fn cells_are_as_published_and_hold_their_runs() {
     assert!(crash.safe == Some(true) && crash.blocking == Some(true) && crash.as_published);
     let link = crash.link.expect("a process is blocked in it");
     assert!(Link::parse(&link).is_ok() && !crash.faults.is_empty());
-    let unknown = Request::Cell { variant: "4pc".into(), class: "F0".into(), memory: 64 };
+    let unknown = request::Cell { variant: "4pc".into(), class: "F0".into(), memory: 64 };
     assert!(matches!(answer(unknown), Reply::Failed(why) if why.contains("4pc")));
 }
 
@@ -225,7 +228,7 @@ fn a_run_is_shrunk_to_the_faults_that_matter() {
     draft = draft.with(Trigger::BeforeWrite { process: ProcessId(3), nth: 1 }, crash);
     let before = draft.build().expect("it is valid");
     let many = before.interventions.len();
-    let Reply::Shrunk(shrunk) = answer(Request::Shrink { link: Link::new(before).code() }) else {
+    let Reply::Done(shrunk) = answer(request::Shrink { link: Link::new(before).code() }) else {
         panic!("it is shrunk");
     };
     let least = Link::parse(&shrunk.link).expect("it opens").scenario;
@@ -267,8 +270,8 @@ fn each_run_that_is_found_keeps_the_place_of_its_fault_and_little_else() {
 fn a_search_that_takes_too_long_has_a_smaller_case() {
     let case = |link: String, grain| {
         let settings = SearchSettings { grain, ..SearchSettings::default() };
-        match answer(Request::SmallerCase { link, settings }) {
-            Reply::SmallerCase(case) => case,
+        match answer(request::SmallerCase { link, settings }) {
+            Reply::Done(case) => case,
             other => panic!("it is no search: {other:?}"),
         }
     };
@@ -282,10 +285,10 @@ fn a_search_that_takes_too_long_has_a_smaller_case() {
     assert_eq!(case(second.link, second.grain), None);
 }
 
-fn searched(request: Request) -> Reply {
+fn searched<R: Request>(request: R) -> Reply<R> {
     let mut queue = JobQueue::default();
-    assert_eq!(queue.hear(1, request, 0.0), None);
-    finished(&mut queue).1
+    assert_eq!(queue.hear(1, request.into(), 0.0), None);
+    finished(&mut queue).1.decode()
 }
 
 fn template() -> Program {
@@ -329,7 +332,7 @@ fn writes_that_nobody_misses_are_told() {
     let budget = Budget { crashes: 1, recoveries: 1, all_votes: true, ..Budget::default() };
     let settings = SearchSettings { budget, ..SearchSettings::default() };
     let link = link_to(&template());
-    let Reply::Weighed(weighed) = searched(Request::Writes { link, settings }) else {
+    let Reply::Done(weighed) = searched(request::Writes { link, settings }) else {
         panic!("they are judged");
     };
     assert_eq!((weighed.writes, weighed.unknown), (6, 0));
@@ -341,8 +344,8 @@ fn a_protocol_is_judged_by_a_stage_and_its_mistake_is_known() {
     let judged = |text: String, mistakes| {
         let query = "crashes=1&recoveries=1&goal=violated".into();
         let checks = vec![Check { say: String::new(), query, finds: false, lean: false }];
-        match searched(Request::Judge { text, checks, mistakes }) {
-            Reply::Judged(judged) => judged,
+        match searched(request::Judge { text, checks, mistakes }) {
+            Reply::Done(judged) => judged,
             other => panic!("it is judged: {other:?}"),
         }
     };

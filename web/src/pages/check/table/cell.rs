@@ -6,7 +6,7 @@ use coordinator_explain::report::CellReport;
 use yew::prelude::*;
 
 use crate::{
-    run::model::fault_matrix::{FaultMatrix, Filled},
+    run::model::{fault_matrix::FaultMatrix, job::JobState},
     widgets::controls::icon::{Icon, icon},
 };
 
@@ -18,10 +18,7 @@ pub(super) const CHECKED_HERE: &str = "•";
 /// Returns the result that was computed in this tab, or else the stored one.
 pub(super) fn report(table: &FaultMatrix, place: usize) -> Option<CellReport> {
     let (row, class) = FaultMatrix::place(place);
-    match &table.cells[place] {
-        Filled::Done(report) => Some((**report).clone()),
-        Filled::Not | Filled::Searching(_) | Filled::Failed(_) => CellReport::stored(row, class),
-    }
+    table.cells[place].output().cloned().or_else(|| CellReport::stored(row, class))
 }
 
 /// Renders a cell as a button that shows or hides its details.
@@ -38,11 +35,11 @@ pub(super) fn cell(
     let pending =
         |class, shape, words: &'static str| Sign { class, shape, short: words.into(), words };
     let (sign, source) = match (filled, &report) {
-        (Filled::Searching(_), _) => (pending("unchecked", Icon::Open, "checking…"), ""),
-        (Filled::Failed(_), _) => (pending("failed", Icon::Warning, "check failed"), ""),
+        (JobState::Running(_), _) => (pending("unchecked", Icon::Open, "checking…"), ""),
+        (JobState::Failed(_), _) => (pending("failed", Icon::Warning, "check failed"), ""),
         (_, None) => (pending("unchecked", Icon::Open, "not checked"), ""),
-        (Filled::Done(_), Some(report)) => (sign(report), "; checked in this tab"),
-        (Filled::Not, Some(report)) => (sign(report), "; computed in advance"),
+        (JobState::Done(_), Some(report)) => (sign(report), "; checked in this tab"),
+        (JobState::Idle, Some(report)) => (sign(report), "; computed in advance"),
     };
 
     let is_odd = report.is_some_and(|report| !report.as_published);
@@ -55,7 +52,7 @@ pub(super) fn cell(
     let marks = [
         (is_odd, "≠"),
         (has_exception, EXCEPTION),
-        (matches!(filled, Filled::Done(_)), CHECKED_HERE),
+        (matches!(filled, JobState::Done(_)), CHECKED_HERE),
     ];
     let marks: Vec<&str> =
         marks.into_iter().filter_map(|(applies, mark)| applies.then_some(mark)).collect();
@@ -132,7 +129,7 @@ mod tests {
         let mut table = FaultMatrix::default();
         assert!((0..table.cells.len()).all(|place| report(&table, place).is_some()));
         let rerun = result(None, None, true);
-        table.cells[0] = Filled::Done(Box::new(rerun.clone()));
+        table.cells[0] = JobState::Done(rerun.clone());
         assert_eq!(report(&table, 0), Some(rerun));
     }
 }

@@ -1,6 +1,7 @@
 //! The details of the selected cell of the fault matrix: its run, bounds and exception.
 
 use coordinator_explain::report::CellReport;
+use coordinator_worker::messages::request;
 use yew::prelude::*;
 
 use super::{
@@ -11,10 +12,7 @@ use crate::{
     hooks::use_fault_matrix::FaultMatrixHandle,
     pages::check::witness::open_in_play,
     run::{
-        model::{
-            fault_matrix::{FaultMatrix, Filled},
-            labels,
-        },
+        model::{fault_matrix::FaultMatrix, job::JobState, labels},
         store::Dispatch,
     },
 };
@@ -88,15 +86,15 @@ fn bounds(report: &CellReport, place: usize) -> Option<String> {
 }
 
 /// Describes where the result comes from, or the progress of its check.
-fn source(filled: &Filled, report: Option<&CellReport>) -> String {
+fn source(filled: &JobState<request::Cell>, report: Option<&CellReport>) -> String {
     let states = labels::grouped(report.map_or(0, |report| report.states));
     match filled {
-        Filled::Not => format!("Computed in advance from {states} states."),
-        Filled::Searching(states) => {
-            format!("Checking again: {} states…", labels::grouped((*states).into()))
+        JobState::Idle => format!("Computed in advance from {states} states."),
+        JobState::Running(_) => {
+            format!("Checking again: {} states…", labels::grouped(filled.states()))
         }
-        Filled::Done(_) => format!("Checked in this tab: {states} states."),
-        Filled::Failed(why) => {
+        JobState::Done(_) => format!("Checked in this tab: {states} states."),
+        JobState::Failed(why) => {
             format!(
                 "The result above was computed in advance. The check in this tab failed: {why}."
             )

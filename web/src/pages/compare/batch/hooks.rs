@@ -1,10 +1,10 @@
 //! Distributes a batch of runs over the worker pool.
 
-use std::{collections::VecDeque, rc::Rc};
+use std::rc::Rc;
 
 use coordinator_engine::scenario::{Link, Scenario};
 use coordinator_explain::compare::Under;
-use coordinator_worker::messages::Request;
+use coordinator_worker::messages::request;
 use yew::prelude::*;
 
 use super::state::{Counted, Counts, News};
@@ -63,20 +63,19 @@ impl BatchHandle {
             let seeds = (from, settings.runs.min(from + PART));
             let Settings { rates, machine_faults, .. } = settings;
             protocols.iter().enumerate().map(move |(place, it)| {
-                (place, Request::Batch { link: it.link.clone(), rates, machine_faults, seeds })
+                (place, request::Batch { link: it.link.clone(), rates, machine_faults, seeds })
             })
         });
-        let parts: VecDeque<_> = parts.collect();
+        let parts: Vec<_> = parts.collect();
 
         dispatcher.dispatch(News::Asked(settings, protocols, js_sys::Date::now()));
-        let heard = Callback::from(move |news| match news {
+        self.pool.start(parts.into_iter(), move |news| match news {
             PoolNews::Taken(_) => {}
             PoolNews::Heard(place, answer) => {
                 dispatcher.dispatch(News::Heard(place, answer, js_sys::Date::now()));
             }
             PoolNews::Ended => dispatcher.dispatch(News::Ended),
         });
-        self.pool.start(parts, heard);
     }
 
     /// Shows the results that this tab has saved for the same batch, if there are any.

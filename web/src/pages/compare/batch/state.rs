@@ -11,12 +11,11 @@ use coordinator_engine::{
     scenario::{Link, Scenario},
 };
 use coordinator_explain::batch::{Batch, Statistics};
-use coordinator_worker::messages::{CONVENTION, Reply, Unread};
+use coordinator_worker::messages::{CONVENTION, Reply, request};
 use yew::{AttrValue, Reducible};
 
 use crate::{
     pages::compare::name_with_changes,
-    platform::worker::Answer,
     routes::compare::settings::Settings,
     run::model::{
         initiator,
@@ -78,7 +77,7 @@ pub(crate) enum News {
     /// A batch was requested.
     Asked(Settings, Vec<Counted>, f64),
     /// A worker replied about the protocol at an index.
-    Heard(usize, Answer, f64),
+    Heard(usize, Reply<request::Batch>, f64),
     /// The results of an earlier batch were found.
     Restored(Counts),
     /// All workers have ended.
@@ -189,9 +188,9 @@ impl Reducible for Counts {
                 next.heard = now;
                 let protocol = &mut next.protocols[place];
                 match answer {
-                    Ok(Reply::Tallied { statistics, .. }) => protocol.statistics.merge(statistics),
-                    Ok(Reply::Failed(why)) | Err(why) => protocol.failed = Some(why),
-                    Ok(_) => protocol.failed = Some(Unread::Garbled.to_string()),
+                    Reply::Progress(_) => {}
+                    Reply::Partial(runs) | Reply::Done(runs) => protocol.statistics.merge(runs),
+                    Reply::Failed(why) => protocol.failed = Some(why),
                 }
             }
             News::Restored(counts) => next = counts,
@@ -205,7 +204,7 @@ impl Reducible for Counts {
 mod tests {
     use coordinator_engine::scenario::entry;
     use coordinator_explain::batch::Fate;
-    use coordinator_worker::{JobQueue, messages::Request};
+    use coordinator_worker::JobQueue;
 
     use super::*;
     use crate::routes::compare::Address;
@@ -218,11 +217,18 @@ mod tests {
     }
 
     /// All replies of a worker that plays the runs of some seeds.
-    fn replies(counts: &Counts, settings: &Settings, seeds: (u32, u32)) -> Vec<Reply> {
+    fn replies(
+        counts: &Counts,
+        settings: &Settings,
+        seeds: (u32, u32),
+    ) -> Vec<Reply<request::Batch>> {
         let link = counts.protocols[0].link.clone();
         let mut queue = JobQueue::default();
         let Settings { rates, machine_faults, .. } = *settings;
-        assert_eq!(queue.hear(1, Request::Batch { link, rates, machine_faults, seeds }, 0.0), None);
+        assert_eq!(
+            queue.hear(1, request::Batch { link, rates, machine_faults, seeds }.into(), 0.0),
+            None
+        );
         let time = std::cell::Cell::new(0.0);
         let now = || {
             time.set(time.get() + 10.0);
@@ -230,7 +236,7 @@ mod tests {
         };
         let mut heard = vec![];
         while !queue.is_idle() {
-            heard.extend(queue.work(now).map(|(_, reply)| reply));
+            heard.extend(queue.work(now).map(|(_, reply)| reply.decode()));
         }
         heard
     }
@@ -242,9 +248,9 @@ mod tests {
         for seeds in [(50, 90), (0, 50)] {
             let replies = replies(&counts, &settings, seeds);
             assert!(replies.len() > 1, "it tells how far it has come");
-            assert_eq!(replies.iter().filter(|it| it.is_last()).count(), 1);
+            assert_eq!(replies.iter().filter(|it| matches!(it, Reply::Done(_))).count(), 1);
             for reply in replies {
-                counts = counts.reduce(News::Heard(1, Ok(reply), 45.0));
+                counts = counts.reduce(News::Heard(1, reply, 45.0));
             }
         }
         assert!(all.waits.blocked.is_some());
@@ -350,7 +356,7 @@ mod tests {
         let (mut counts, settings) = asked();
         assert_eq!(counts.packed(), None);
         for reply in replies(&counts, &settings, (0, 30)) {
-            counts = counts.reduce(News::Heard(1, Ok(reply), 15.0));
+            counts = counts.reduce(News::Heard(1, reply, 15.0));
         }
 
         let like: Vec<_> = counts.protocols.iter().map(|it| it.like.clone()).collect();
@@ -359,6 +365,9 @@ mod tests {
         assert_eq!(back.protocols[1].statistics, counts.protocols[1].statistics);
         assert_eq!((back.done(), back.per_second(), back.running), (30, 2_000, false));
         assert!(Counts::unpacked("damaged", settings, like).is_none());
-        assert_eq!(counts.reduce(News::Heard(0, Err("lost".into()), 20.0)).packed(), None);
+        assert_eq!(
+            counts.reduce(News::Heard(0, Reply::Failed("lost".into()), 20.0)).packed(),
+            None
+        );
     }
 }

@@ -4,7 +4,8 @@ use std::rc::Rc;
 
 use coordinator_engine::scenario::{LIBRARY, Latency, Link, Slow};
 use coordinator_explain::compare::Lock;
-use coordinator_worker::messages::Request;
+use coordinator_worker::JobQueue;
+use coordinator_worker::messages::request;
 use yew::Reducible as _;
 
 use super::{
@@ -22,7 +23,7 @@ use crate::{
     },
     routes::{self, Screen, compare::settings::Settings},
     run::store::{Action as RunAction, Edit, Move, Transport, ViewChange},
-    widgets::menu::tests::random_actions::{Random, check_run, logged, replies, walks},
+    widgets::menu::tests::random_actions::{Random, check_run, logged, walks},
 };
 
 const VARIANTS: [&str; 7] = [
@@ -83,8 +84,10 @@ fn simulate_batch(state: &State) {
 
     let Settings { rates, machine_faults, .. } = settings;
     for (place, Counted { link, .. }) in protocols.into_iter().enumerate() {
-        for reply in replies(Request::Batch { link, rates, machine_faults, seeds: (0, 1) }) {
-            counts = counts.reduce(News::Heard(place, Ok(reply), 1.0));
+        for reply in
+            JobQueue::replies(request::Batch { link, rates, machine_faults, seeds: (0, 1) })
+        {
+            counts = counts.reduce(News::Heard(place, reply, 1.0));
         }
     }
 

@@ -12,12 +12,12 @@ use crate::{routes, run::model::labels};
 /// no caveat, counts as prevention.
 pub(super) fn look(progress: &Progress) -> (&'static str, &'static str) {
     match progress {
-        Progress::Waiting | Progress::Searching => ("is-neutral", "Checking…"),
-        Progress::Ended(checked) if checked.report.result == SearchResult::Found => {
+        Progress::Idle | Progress::Running(_) => ("is-neutral", "Checking…"),
+        Progress::Done(checked) if checked.report.result == SearchResult::Found => {
             ("is-unsafe", "Occurs")
         }
-        Progress::Ended(checked) if checked.rules_out_goal() => ("is-safe", "Prevented"),
-        Progress::Ended(_) | Progress::Failed(_) => ("is-neutral", "Not decided"),
+        Progress::Done(checked) if checked.rules_out_goal() => ("is-safe", "Prevented"),
+        Progress::Done(_) | Progress::Failed(_) => ("is-neutral", "Not decided"),
     }
 }
 
@@ -25,11 +25,9 @@ pub(super) fn look(progress: &Progress) -> (&'static str, &'static str) {
 fn reply(cell: LevelCell, progress: &Progress) -> (&'static str, String) {
     let shards = labels::count(cell.shards.into(), "shard", "shards");
     match progress {
-        Progress::Waiting | Progress::Searching => {
-            ("", "The checker is trying every order…".into())
-        }
+        Progress::Idle | Progress::Running(_) => ("", "The checker is trying every order…".into()),
         Progress::Failed(why) => ("Not decided.", format!("The search could not run: {why}.")),
-        Progress::Ended(checked) => match checked.report.result {
+        Progress::Done(checked) => match checked.report.result {
             SearchResult::Found => (
                 "No.",
                 format!(
@@ -52,7 +50,7 @@ fn reply(cell: LevelCell, progress: &Progress) -> (&'static str, String) {
 /// Renders the question, its answer, the meaning of its terms, and the link to its run.
 pub(super) fn explanation(cell: LevelCell, progress: &Progress) -> Html {
     let LevelCell { level, anomaly, .. } = cell;
-    let checked = if let Progress::Ended(checked) = progress { Some(&**checked) } else { None };
+    let checked = progress.output();
     let report = checked.map(|checked| &checked.report);
     let witness = report.and_then(|it| Link::parse_without_program(it.link.as_ref()?).ok());
     let (run, action) = match (witness, checked.is_some_and(Checked::rules_out_goal)) {
@@ -106,8 +104,8 @@ mod tests {
         let job = JobBuilder::from(SearchSettings::of_anomaly(cell.anomaly).of(cell.example()))
             .start()
             .expect("it is valid");
-        let stopped = Progress::Ended(Checked::new(job.report(), None, Figures::default()).into());
-        let with_caveat = Progress::Ended(stopped_before_skipped_writes().into());
+        let stopped = Progress::Done(Checked::new(job.report(), None, Figures::default()));
+        let with_caveat = Progress::Done(stopped_before_skipped_writes());
         for progress in [stopped, with_caveat, Progress::Failed("the worker did not start".into())]
         {
             assert_eq!(

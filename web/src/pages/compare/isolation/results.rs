@@ -6,21 +6,16 @@ use coordinator_engine::{
     explore::{LevelCell, SearchSettings},
     scenario::Link,
 };
-use coordinator_worker::messages::{Checked, Reply, Request};
+use coordinator_worker::messages::{Reply, request};
 use yew::prelude::*;
 
-use crate::platform::worker::pool::{PoolHandle, PoolNews};
+use crate::{
+    platform::worker::pool::{PoolHandle, PoolNews},
+    run::model::job::JobState,
+};
 
 /// The state of one cell's search.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Progress {
-    Waiting,
-    Searching,
-    /// The search has ended, though perhaps without a conclusion.
-    Ended(Rc<Checked>),
-    /// The search could not run. The reason is a sentence fragment.
-    Failed(String),
-}
+pub(super) type Progress = JobState<request::Check>;
 
 /// Every cell with its progress, in the order of [`LevelCell::all`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,22 +23,18 @@ pub(super) struct Results(Vec<(LevelCell, Progress)>);
 
 impl Results {
     pub(super) fn of(&self, cell: LevelCell) -> &Progress {
-        self.0.iter().find(|it| it.0 == cell).map_or(&Progress::Waiting, |it| &it.1)
+        self.0.iter().find(|it| it.0 == cell).map_or(&Progress::Idle, |it| &it.1)
     }
 }
 
 impl Reducible for Results {
-    type Action = PoolNews;
+    type Action = PoolNews<Reply<request::Check>>;
 
-    fn reduce(self: Rc<Self>, news: PoolNews) -> Rc<Self> {
+    fn reduce(self: Rc<Self>, news: Self::Action) -> Rc<Self> {
         let (place, progress) = match news {
-            PoolNews::Taken(place) => (place, Progress::Searching),
-            PoolNews::Heard(place, Ok(Reply::Checked(checked))) => {
-                (place, Progress::Ended(checked.into()))
-            }
-            PoolNews::Heard(place, Ok(Reply::Failed(why)) | Err(why)) => {
-                (place, Progress::Failed(why))
-            }
+            PoolNews::Taken(place) => (place, Progress::Running(None)),
+            PoolNews::Heard(place, Reply::Done(checked)) => (place, Progress::Done(checked)),
+            PoolNews::Heard(place, Reply::Failed(why)) => (place, Progress::Failed(why)),
             PoolNews::Heard(..) | PoolNews::Ended => return self,
         };
         let mut next = Rc::unwrap_or_clone(self);
@@ -56,17 +47,17 @@ impl Reducible for Results {
 #[hook]
 pub(super) fn use_results(shards: u8) -> UseReducerHandle<Results> {
     let results = use_reducer(|| {
-        Results(LevelCell::all().into_iter().map(|it| (it, Progress::Waiting)).collect())
+        Results(LevelCell::all().into_iter().map(|it| (it, Progress::Idle)).collect())
     });
     let (pool, known) = (use_memo((), |()| PoolHandle::default()), results.clone());
     use_effect_with(shards, move |shards| {
         let open = known.0.iter().enumerate().filter(|(_, (cell, progress))| {
-            cell.shards == *shards && !matches!(progress, Progress::Ended(_))
+            cell.shards == *shards && !matches!(progress, Progress::Done(_))
         });
         let requests = open.map(|(place, (cell, _))| {
             (
                 place,
-                Request::Check {
+                request::Check {
                     link: Link::new(cell.example().undisturbed()).code(),
                     settings: SearchSettings::of_anomaly(cell.anomaly),
                 },
@@ -74,7 +65,7 @@ pub(super) fn use_results(shards: u8) -> UseReducerHandle<Results> {
         });
 
         let dispatcher = known.dispatcher();
-        pool.start(requests.collect(), Callback::from(move |news| dispatcher.dispatch(news)));
+        pool.start(requests, move |news| dispatcher.dispatch(news));
         move || pool.stop()
     });
 

@@ -16,7 +16,7 @@ always "Never oversold": Shop.stock >= 0
 
 fn checked(state: Rc<State>) -> Rc<State> {
     let reply = design::answer(&state.text, || 0.0, |_| {});
-    let heard = Action::Heard(state.text.clone(), Ok(reply).into());
+    let heard = Action::Heard(state.text.clone(), reply.into());
     state.reduce(heard)
 }
 

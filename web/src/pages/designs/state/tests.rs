@@ -3,7 +3,7 @@
 use coordinator_explain::design::check;
 use coordinator_worker::{
     design,
-    messages::{Figures, Reply},
+    messages::{Figures, Json},
 };
 use serde_json::{Value, json};
 
@@ -26,13 +26,13 @@ fn shop() -> Rc<State> {
     open(&Content::Saved).reduce(Action::Type(SHOP.into()))
 }
 
-fn hear(state: Rc<State>, reply: Reply) -> Rc<State> {
-    let heard = Action::Heard(state.text.clone(), Ok(reply).into());
+fn hear(state: Rc<State>, reply: Reply<request::Design>) -> Rc<State> {
+    let heard = Action::Heard(state.text.clone(), reply.into());
     state.reduce(heard)
 }
 
 /// Returns the worker's replies, with a clock that stands still.
-fn replies(source: &str) -> Vec<Reply> {
+fn replies(source: &str) -> Vec<Reply<request::Design>> {
     let mut all = Vec::new();
     let last = design::answer(source, || 0.0, |reply| all.push(reply));
     all.push(last);
@@ -43,7 +43,7 @@ fn replies(source: &str) -> Vec<Reply> {
 fn finish(state: Rc<State>, edit: impl FnOnce(&mut Value)) -> Rc<State> {
     let mut report = json!(check(&state.text).unwrap());
     edit(&mut report);
-    hear(state, Reply::Design { json: json!({ "Ok": report }).to_string() })
+    hear(state, Reply::Done(Json(Ok(serde_json::from_value(report).unwrap()))))
 }
 
 /// Gives [`SHOP`] an undecided caveat, and one with a run.
@@ -66,7 +66,7 @@ fn with_diagnosis(state: Rc<State>, words: &str) -> Rc<State> {
 #[test]
 fn a_verdict_belongs_to_one_text() {
     let state = open(&Content::Saved);
-    let heard = Action::Heard(state.text.clone(), Ok(replies(&state.text).remove(0)).into());
+    let heard = Action::Heard(state.text.clone(), replies(&state.text).remove(0).into());
     let checked = state.reduce(heard.clone());
     assert!(checked.counterexample().is_some() && checked.share().is_ok());
 
@@ -80,8 +80,8 @@ fn a_verdict_belongs_to_one_text() {
 #[test]
 fn a_pass_is_final_only_after_the_search_for_caveats() {
     let state = open(&Content::Pattern("inbox".into()));
-    let [as_written, last] = <[Reply; 2]>::try_from(replies(&state.text)).unwrap();
-    assert!(!as_written.is_last());
+    let [as_written, last] = <[_; 2]>::try_from(replies(&state.text)).unwrap();
+    assert!(matches!(as_written, Reply::Partial(_)));
 
     let waiting = hear(state, as_written);
     assert_eq!(

@@ -19,10 +19,9 @@ fn action(state: &State, random: &mut Random) -> Option<Action> {
         1 => Action::Replace(
             coordinator_design::pattern_source(logged(random.one(PATTERNS)))?.into(),
         ),
-        2..=4 if matches!(state.check, Check::Pending(_)) => Action::Heard(
-            state.text.clone(),
-            Ok(design::answer(&state.text, || 0.0, |_| {})).into(),
-        ),
+        2..=4 if matches!(state.check, Check::Pending(_)) => {
+            Action::Heard(state.text.clone(), design::answer(&state.text, || 0.0, |_| {}).into())
+        }
         5 => random.one([Action::Stop, Action::Retry, Action::Lasts(state.text.clone())]),
         6 => random.one([Action::NextHint, Action::HideHint]),
         7 => Action::Select(logged(

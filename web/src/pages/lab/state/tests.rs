@@ -298,11 +298,7 @@ fn a_disagreement_is_shown_once_the_processes_that_the_outcome_names_have_decide
 fn the_log_writes_are_tested_with_the_size_in_the_form() {
     for size in [2, 3, 4] {
         let state = page(template("2pc")).reduce(Action::Resize(size));
-        let Some(coordinator_worker::messages::Request::Writes { link, .. }) =
-            Requests::new(&state, None).writes
-        else {
-            panic!("there is no request")
-        };
+        let link = Requests::new(&state, None).writes.expect("there is a request").link;
         assert_eq!(Link::parse(&link).unwrap().scenario.votes.len(), usize::from(size));
     }
 }

@@ -1,6 +1,7 @@
 //! A seeded random walk over the controls of the view for the Lab's language.
 
-use coordinator_worker::messages::{Reply, Request};
+use coordinator_worker::JobQueue;
+use coordinator_worker::messages::request;
 
 use super::*;
 use crate::{
@@ -8,7 +9,7 @@ use crate::{
     pages::lab::{beside::control_name, problems::problems, requests::Requests, state_diagram},
     routes::LAB_PAGE,
     run::model::at_cursor::AtCursor,
-    widgets::menu::tests::random_actions::{Random, check_run, logged, replies, walks},
+    widgets::menu::tests::random_actions::{Random, check_run, logged, walks},
 };
 
 fn own_link(state: &State) -> Action {
@@ -17,12 +18,9 @@ fn own_link(state: &State) -> Action {
 
 /// Returns the run that a short search finds.
 fn found(state: &State) -> Option<String> {
-    let Request::Check { link, settings } = Requests::new(state, None).search? else { return None };
+    let request::Check { link, settings } = Requests::new(state, None).search?;
     let settings = SearchSettings { states: Some(200), ..settings };
-    let Reply::Checked(checked) = replies(Request::Check { link, settings }).pop()? else {
-        return None;
-    };
-    checked.report.link.clone()
+    JobQueue::replies(request::Check { link, settings }).pop()?.result()?.ok()?.report.link
 }
 
 fn action(state: &State, random: &mut Random) -> Option<Action> {

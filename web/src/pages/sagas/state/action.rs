@@ -3,13 +3,13 @@
 use std::rc::Rc;
 
 use coordinator_saga::{Acceptance, Assumption, Settings};
+use coordinator_worker::messages::{Reply, request};
 use coordinator_workflow::StateId;
 
 use super::{Detail, Pane};
 use crate::{
     editor::{frame::Command, python::Python, saved::Draft},
     pages::sagas::check::Problem,
-    platform::worker::Answer,
     routes::saga::Content,
 };
 
@@ -51,7 +51,7 @@ pub(in super::super) enum Action {
     /// Checks the same input again.
     Retry,
     /// Takes the worker's reply about a revision.
-    Heard(u32, Box<Answer>),
+    Heard(u32, Box<Reply<request::Saga>>),
     /// Takes the reason why the code of a revision could not be recorded.
     Unrecorded(u32, Problem),
     Python(Python),

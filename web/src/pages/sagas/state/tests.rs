@@ -3,7 +3,7 @@
 
 use coordinator_engine::scenario::MAX_TITLE;
 use coordinator_saga::{TEMPLATES, TaskRole, Verdict};
-use coordinator_worker::{JobQueue, messages::Request};
+use coordinator_worker::JobQueue;
 
 use super::*;
 use crate::{
@@ -40,14 +40,9 @@ fn without_outage(compensations: u8) -> Settings {
 
 /// Runs the worker's check of the current revision.
 fn answer(state: &mut State) {
-    let mut queue = JobQueue::default();
-    let request = Request::Saga { input: state.input(), settings: state.settings };
-    let mut replies = Vec::from_iter(queue.hear(1, request, 0.0));
-    while !queue.is_idle() {
-        replies.extend(queue.work(|| 0.0));
-    }
-    for (_, reply) in replies {
-        state.update(Action::Heard(state.check.revision, Box::new(Ok(reply))));
+    for reply in JobQueue::replies(request::Saga { input: state.input(), settings: state.settings })
+    {
+        state.update(Action::Heard(state.check.revision, Box::new(reply)));
     }
 }
 

@@ -4,14 +4,14 @@
 use std::collections::VecDeque;
 
 use coordinator_saga::{Assumption, TaskRole};
-use coordinator_worker::messages::Request;
+use coordinator_worker::JobQueue;
 
 use super::*;
 use crate::{
     editor::saved::Memory,
     pages::sagas::headline,
     routes::lab::Opened,
-    widgets::menu::tests::random_actions::{Random, check_run, logged, replies, walks},
+    widgets::menu::tests::random_actions::{Random, check_run, logged, walks},
 };
 
 /// Sagas whose checks are short.
@@ -79,11 +79,14 @@ fn any_sequence_of_controls_leaves_a_page_that_renders_and_reopens() {
 
         for _ in 0..30 {
             if revision.replace(state.check.revision) != Some(state.check.revision) {
-                pending = replies(Request::Saga { input: state.input(), settings: state.settings })
-                    .into();
+                pending = JobQueue::replies(request::Saga {
+                    input: state.input(),
+                    settings: state.settings,
+                })
+                .into();
             }
             let reply = if random.below(4) > 0 { pending.pop_front() } else { None };
-            let heard = reply.map(|reply| Action::Heard(state.check.revision, Ok(reply).into()));
+            let heard = reply.map(|reply| Action::Heard(state.check.revision, reply.into()));
             let Some(action) = heard.or_else(|| action(&state, random)) else { continue };
             state.update(logged(action));
 

@@ -18,10 +18,6 @@ use coordinator_protocols::{
     num::bounded,
     protocol::{ProcessId, WorkOutcome},
 };
-use coordinator_worker::{
-    JobQueue,
-    messages::{Reply, Request},
-};
 use yew::Callback;
 
 use crate::{
@@ -72,16 +68,6 @@ pub(crate) fn walks(walk: impl Fn(&mut Random)) {
 pub(crate) fn logged<T: Debug>(action: T) -> T {
     println!("  {:.200}", format!("{action:?}"));
     action
-}
-
-/// Returns all of the worker's replies to a request.
-pub(crate) fn replies(request: Request) -> Vec<Reply> {
-    let mut queue = JobQueue::default();
-    let mut replies = Vec::from_iter(queue.hear(1, request, 0.0));
-    while !queue.is_idle() {
-        replies.extend(queue.work(|| 0.0));
-    }
-    replies.into_iter().map(|(_, reply)| reply).collect()
 }
 
 /// Checks that a player's state refers only to parts of its run, and builds its views.

@@ -5,14 +5,12 @@ use coordinator_engine::{
     fault::Nature,
     scenario::{Link, Scenario},
 };
-use coordinator_worker::messages::{Reply, Request, Unread};
+use coordinator_explain::report::ShrinkReport;
+use coordinator_worker::messages::request;
 use yew::prelude::*;
 
 use crate::{
-    platform::{
-        focus,
-        worker::{Answer, WorkerHandle},
-    },
+    platform::{focus, worker::WorkerHandle},
     run::{
         model::{labels, run::Run},
         store::{Action, Dispatch, Edit, Move, ViewChange},
@@ -63,25 +61,23 @@ pub(crate) fn faults(run: &Run, dispatch: &Dispatch, worker: &WorkerHandle) -> H
 fn shrink(run: &Run, dispatch: &Dispatch, worker: &WorkerHandle) -> Callback<MouseEvent> {
     let (of, dispatch, worker) = (run.scenario().clone(), dispatch.clone(), worker.clone());
     Callback::from(move |_| {
-        let request = Request::Shrink { link: Link::new(of.clone()).code() };
+        let request = request::Shrink { link: Link::new(of.clone()).code() };
         let (of, dispatch) = (of.clone(), dispatch.clone());
         dispatch.dispatch(ViewChange::Say("Minimising the fault list…".into()));
-        let answered = move |answer: Answer| dispatch.dispatch(shrunk(&of, answer));
-        worker.ask(&request, Callback::from(answered));
+        worker.fetch(request, move |result| dispatch.dispatch(shrunk(&of, result)));
     })
 }
 
-fn shrunk(of: &Scenario, answer: Answer) -> Action {
-    let why = match answer {
-        Ok(Reply::Shrunk(shrunk)) => match crate::routes::link::parse(&shrunk.link) {
+fn shrunk(of: &Scenario, result: Result<ShrinkReport, String>) -> Action {
+    let why = match result {
+        Ok(shrunk) => match crate::routes::link::parse(&shrunk.link) {
             Ok(link) => {
                 let (of, to) = (of.clone().into(), link.scenario.into());
                 return Action::Edit(Edit::Shrunk { of, to, words: shrunk.sentence.into() });
             }
             Err(error) => error.to_string(),
         },
-        Ok(Reply::Failed(why)) | Err(why) => why,
-        Ok(_) => Unread::Garbled.to_string(),
+        Err(why) => why,
     };
     Action::View(ViewChange::Complain(labels::sentence(&why).into()))
 }

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use coordinator_engine::{
     analysis::script_warning::ScriptWarning, program::Workload, simulate::edited,
 };
-use coordinator_worker::messages::{Reply, Request};
+use coordinator_worker::messages::request;
 use yew::prelude::*;
 
 use crate::{
@@ -66,17 +66,14 @@ fn on_script(props: &Choices) -> Callback<Submitted> {
         }
 
         let worker = WorkerHandle::default();
-        let request = Request::CleanScript { text: text.clone() };
-        let kept = worker.clone();
-        let answered = apply.reform(move |answer| {
+        let request = request::CleanScript { text: text.clone() };
+        let (kept, apply) = (worker.clone(), apply.clone());
+        worker.fetch(request, move |cleaned| {
             // The worker ends with its last handle.
             let _ = &kept;
-            match answer {
-                Ok(Reply::Written(text)) => Submitted { text, ..typed.clone() },
-                _ => typed.clone(),
-            }
+            let text = cleaned.unwrap_or_else(|_| typed.text.clone());
+            apply.emit(Submitted { text, ..typed.clone() });
         });
-        worker.ask(&request, answered);
     })
 }
 

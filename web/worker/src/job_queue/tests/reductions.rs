@@ -7,10 +7,10 @@ use super::*;
 /// Starts a check, and works until it reports its first smaller case.
 fn first_case(queue: &mut JobQueue, link: String, settings: &str) -> CaseReport {
     let settings = SearchSettings::parse(settings).expect("the settings are valid");
-    assert_eq!(queue.hear(1, Request::Check { link, settings }, 0.0), None);
+    assert_eq!(queue.hear(1, request::Check { link, settings }.into(), 0.0), None);
     // The clock stands still, so the queue sends no progress replies.
-    match queue.work(|| 0.0) {
-        Some((1, Reply::Cases(mut cases))) if cases.len() == 1 => cases.remove(0),
+    match queue.work(|| 0.0).map(|(_, reply)| reply.decode::<request::Check>()) {
+        Some(Reply::Partial(mut cases)) if cases.len() == 1 => cases.remove(0),
         other => panic!("expected one smaller case: {other:?}"),
     }
 }
@@ -21,9 +21,10 @@ fn a_smaller_case_is_reported_while_the_check_continues() {
     let case = first_case(&mut queue, code("paxos-commit-happy"), "goal=safety&votes=all");
     assert_eq!(case.size, "2 participants, ballots per leader: 1");
     assert_eq!(case.result, SearchResult::None);
-    let Some((1, Reply::Checked(stopped))) = queue.hear(2, Request::Stop { ticket: 1 }, 0.0) else {
+    let Some((1, stopped)) = queue.hear(2, AnyRequest::Stop(1), 0.0) else {
         panic!("the check is still running");
     };
+    let stopped = output::<request::Check>(stopped);
     assert_eq!(stopped.report.result, SearchResult::Stopped);
     assert_eq!(stopped.report.states, u64::from(stopped.figures.states));
 }
@@ -54,8 +55,8 @@ fn the_counterexample_of_an_unbounded_check_replays() {
 fn cells_of_a_row_share_its_proof() {
     // Returns the report, and the number of times that the queue read the clock.
     let search = |queue: &mut JobQueue, variant: &str, class: &str| {
-        let request = Request::Cell { variant: variant.into(), class: class.into(), memory: 64 };
-        assert_eq!(queue.hear(1, request, 0.0), None);
+        let request = request::Cell { variant: variant.into(), class: class.into(), memory: 64 };
+        assert_eq!(queue.hear(1, request.into(), 0.0), None);
         let readings = std::cell::Cell::new(0);
         let reply = queue.work(|| {
             readings.set(readings.get() + 1);
@@ -70,5 +71,5 @@ fn cells_of_a_row_share_its_proof() {
     assert_eq!(shared, alone);
     assert!(work_shared < work_alone, "{work_shared} and {work_alone}");
     let (other_row, _) = search(&mut queue, "2pc-unilateral", "F1");
-    assert!(matches!(other_row, Some((1, Reply::Cell(cell))) if cell.safe == Some(false)));
+    assert_eq!(other_row.map(|it| output::<request::Cell>(it.1).safe), Some(Some(false)));
 }
