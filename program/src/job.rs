@@ -14,11 +14,13 @@ use coordinator_engine::{
     scenario::{Draft, Link, Notes, Scenario},
     simulate::recorded,
 };
-use coordinator_explain::job::{self, JobBuilder, JobReport};
+use coordinator_explain::{
+    job::{self, JobBuilder, JobReport},
+    story::CrashMap,
+};
 use serde::{Deserialize, Serialize};
 
 use crate::{Error, Language, Session, Task, rules::Marking};
-pub use crash_map::{CrashMapReply, CrashMapRequest, JsonJob};
 use task_run::TaskRun;
 pub(crate) use task_run::asked_property;
 pub use task_run::{CheckOutcome, CheckResult, TaskOutcome, TaskReport};
@@ -29,7 +31,7 @@ const SLICE: u32 = 2_000;
 
 /// The work for a [`Job`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase", deny_unknown_fields)]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Request {
     /// Simulates one run.
     Run {
@@ -53,6 +55,19 @@ pub enum Request {
         /// Whether this program is the task's baseline, so that only the baseline checks run.
         #[serde(default)]
         baseline: bool,
+        /// Whether the task's [thorough](Task::thorough) checks run too.
+        #[serde(default)]
+        thorough: bool,
+    },
+    /// Crashes a process at every moment of a run, as [`CrashMap::of`] does.
+    CrashMap {
+        /// A link to a recorded run of this program.
+        link: String,
+        /// The short name of the process.
+        process: String,
+        /// Whether the process restarts.
+        #[serde(default)]
+        restart: bool,
     },
 }
 
@@ -62,7 +77,7 @@ const fn three() -> u8 {
 
 /// The result of a [`Job`]. Its links contain recordings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
+#[serde(rename_all = "snake_case")]
 pub enum Outcome {
     /// A simulated run.
     Run {
@@ -72,7 +87,9 @@ pub enum Outcome {
     /// The result of a check.
     Check(Box<JobReport>),
     /// The results of a task's checks.
-    Task(TaskOutcome),
+    Task(Box<TaskReport>),
+    /// A crash map. Its sentences use the names of the shop.
+    CrashMap(CrashMap),
 }
 
 /// The progress of a [`Job`].
@@ -88,8 +105,6 @@ pub struct JobProgress {
 pub struct Job {
     session: Session,
     work: Work,
-    /// The results of the task, once its checks have finished.
-    report: Option<Box<TaskReport>>,
 }
 
 enum Work {
@@ -97,7 +112,7 @@ enum Work {
     /// The error is reported by [`Job::advance`], because [`Job::of_task`] cannot fail.
     Task(Result<Box<TaskRun>, Error>),
     /// A task has its verdict, but the marks of its lines are incomplete.
-    Marks(Outcome, Box<Marking>, JobProgress),
+    Marks(Box<TaskReport>, Box<Marking>, JobProgress),
     Done(Outcome),
 }
 
@@ -118,20 +133,26 @@ impl Job {
                     .map(|job| Work::Check(Box::new(job)))
                     .map_err(sentence)
             }
-            Request::Task { number, baseline } => {
-                return Ok(Self::of_task(session, Task::numbered(*number)?, *baseline));
+            Request::Task { number, baseline, thorough } => {
+                let task = Task::numbered(*number)?;
+                let harder = thorough.then(|| task.thorough()).transpose()?;
+                return Ok(Self::of_task(session, harder.as_ref().unwrap_or(task), *baseline));
+            }
+            Request::CrashMap { link, process, restart } => {
+                let map = crash_map::of_recorded(session, link, process, *restart);
+                map.map(|map| Work::Done(Outcome::CrashMap(map)))
             }
         };
 
         session.check()?;
-        Ok(Self { session: session.clone(), work: work?, report: None })
+        Ok(Self { session: session.clone(), work: work? })
     }
 
     /// Starts the checks of a task. If the program is the task's `baseline`, only the baseline
     /// checks run.
     pub fn of_task(session: &Session, task: &Task, baseline: bool) -> Self {
         let work = Work::Task(TaskRun::new(session, task, baseline).map(Box::new));
-        Self { session: session.clone(), work, report: None }
+        Self { session: session.clone(), work }
     }
 
     /// Works for a short time. Returns `None` once the job has finished.
@@ -139,40 +160,40 @@ impl Job {
     /// # Errors
     /// If the session fails, or a task does not apply to the program.
     pub fn advance(&mut self) -> Result<Option<JobProgress>, Error> {
-        let mut marking = None;
         let step = match &mut self.work {
             Work::Check(job) => {
                 let outcome = job.advance(SLICE).then(|| Outcome::Check(job.report().into()));
-                Ok((JobProgress { states: job.progress().states, check: None }, outcome))
+                let progress = JobProgress { states: job.progress().states, check: None };
+                Ok((progress, outcome.map(Work::Done)))
             }
             Work::Task(Ok(task)) => {
                 let report = self.session.cutting_endless_runs(|| task.advance(&self.session));
                 report.map(|report| {
-                    self.report = report.map(Box::new);
-                    marking =
-                        self.report.as_mut().and_then(|report| task.mark(&self.session, report));
-                    let outcome = self.report.as_ref().map(|report| report.outcome.clone());
-                    (task.progress(), outcome.map(Outcome::Task))
+                    let next =
+                        report.map(|mut report| match task.mark(&self.session, &mut report) {
+                            Some(marking) => {
+                                Work::Marks(report.into(), marking.into(), task.progress())
+                            }
+                            None => Work::Done(Outcome::Task(report.into())),
+                        });
+                    (task.progress(), next)
                 })
             }
             Work::Task(Err(error)) => Err(error.clone()),
-            Work::Marks(outcome, marking, progress) => {
-                let is_complete = marking.advance(&self.session);
-                if is_complete && let Some(report) = &mut self.report {
+            Work::Marks(report, marking, progress) => {
+                let next = marking.advance(&self.session).then(|| {
                     report.lines = marking.lines();
-                }
-                Ok((*progress, is_complete.then(|| outcome.clone())))
+                    Work::Done(Outcome::Task(report.clone()))
+                });
+                Ok((*progress, next))
             }
             Work::Done(_) => return Ok(None),
         };
 
         self.session.check()?;
-        let (progress, outcome) = step?;
-        if let Some(outcome) = outcome {
-            self.work = match marking {
-                Some(marking) => Work::Marks(outcome, marking.into(), progress),
-                None => Work::Done(outcome),
-            };
+        let (progress, next) = step?;
+        if let Some(next) = next {
+            self.work = next;
         }
         Ok(Some(progress))
     }
@@ -198,31 +219,40 @@ impl Job {
     /// # Errors
     /// If the job has not finished, or the replies show that the program is not deterministic.
     pub fn finish(&self, replies: &[String]) -> Result<Outcome, Error> {
-        let (Work::Done(outcome) | Work::Marks(outcome, ..)) = &self.work else {
-            return Err(Error("The check has not finished, so there is no verdict.".into()));
+        let mut outcome = match &self.work {
+            Work::Done(outcome) => outcome.clone(),
+            Work::Marks(report, ..) => Outcome::Task(report.clone()),
+            Work::Check(_) | Work::Task(_) => {
+                return Err(Error("The check has not finished, so there is no verdict.".into()));
+            }
         };
         self.session.confirm(replies)?;
-        Ok(outcome.clone())
+        if let Outcome::Task(report) = &mut outcome {
+            self.fit_to_program(report);
+        }
+        Ok(outcome)
     }
 
-    /// Like [`Self::finish`], but also returns the bounds of a task and the rule that it breaks.
+    /// Like [`Self::finish`], for a job that checks a task.
     ///
     /// # Errors
     /// As for [`Self::finish`], and if the job does not check a task.
     pub fn finish_task(&self, replies: &[String]) -> Result<TaskReport, Error> {
-        match (self.finish(replies)?, self.report.clone()) {
-            (Outcome::Task(_), Some(mut report)) => {
-                if let Some(Error(logs)) = self.session.program().log_bound().map(sentence) {
-                    report.bounds = format!("{} {logs}", report.bounds);
-                    report.exclusions.push(logs);
-                }
-                let source = self.session.program().source();
-                if source.is_some_and(|source| source.language == "javascript") {
-                    report.respell(|text| Language::JavaScript.respell(text));
-                }
-                Ok(*report)
-            }
+        match self.finish(replies)? {
+            Outcome::Task(report) => Ok(*report),
             _ => Err(Error("This job does not check a task.".into())),
+        }
+    }
+
+    /// Adds the bound on the program's logs to a report, and spells its names in the program's language.
+    fn fit_to_program(&self, report: &mut TaskReport) {
+        let program = self.session.program();
+        if let Some(Error(logs)) = program.log_bound().map(sentence) {
+            report.bounds = format!("{} {logs}", report.bounds);
+            report.exclusions.push(logs);
+        }
+        if program.source().is_some_and(|source| source.language == "javascript") {
+            report.respell(|text| Language::JavaScript.respell(text));
         }
     }
 }

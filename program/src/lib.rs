@@ -14,8 +14,8 @@ mod task;
 mod words;
 
 pub use job::{
-    CheckOutcome, CheckResult, CrashMapReply, CrashMapRequest, Job, JobProgress, JsonJob, Outcome,
-    Request, TaskOutcome, TaskReport, WholeRuns,
+    CheckOutcome, CheckResult, Job, JobProgress, Outcome, Request, TaskOutcome, TaskReport,
+    WholeRuns,
 };
 pub use language::Language;
 pub use rules::{BrokenRule, LineStatus, MarkedLine};

@@ -16,7 +16,7 @@ export { downloadPython, pythonStatus } from './python-cache.js';
  * @property {Language} language
  * @property {string} source
  * @property {number} [owner] Programs with different owners never share an engine.
- * @property {object} request A `Request` or `CrashMapRequest` of `coordinator-program`.
+ * @property {object} request A `Request` of `coordinator-program`.
  * @property {(progress: Progress) => void} [onProgress]
  * @property {(line: string) => void} [onPrint] Receives each printed line, without its line break.
  * @property {(outcome: object) => void} [onFailure] Receives the outcome of a failed task before all of its lines are marked.
@@ -79,7 +79,7 @@ function endForeignEngines(language, owner) {
 }
 
 /**
- * Runs a request on a program, and returns the `Outcome` or `CrashMapReply` of `coordinator-program`. Calls are queued.
+ * Runs a request on a program, and returns the `Outcome` of `coordinator-program`. Calls are queued.
  *
  * Rejects with the signal's reason, or with an error that has a `message` for the user and possibly a `line`. Its `name`
  * is `PythonMissing` if `downloadPython` must be called first.

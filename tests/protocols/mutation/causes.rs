@@ -160,9 +160,8 @@ fn task_counterexample(task: &Task, wrong: &WrongAnswer, source: &str) -> Option
     task.checks.retain(|check| check.name == wrong.check && !check.finds && check.query.is_some());
     let mut job = Job::of_task(&programs::start(source), &task, false);
     while job.advance().expect("the program runs").is_some() {}
-    let outcome = job.finish(&programs::replies(source, &job.questions()));
-    let Ok(Outcome::Task(mut outcome)) = outcome else { panic!("{outcome:?}") };
-    let link = outcome.checks.pop()?.link?;
+    let outcome = job.finish_task(&programs::replies(source, &job.questions()));
+    let link = outcome.expect("the job checks a task").outcome.checks.pop()?.link?;
     Some(Link::parse(&link).expect("the link is valid").scenario)
 }
 

@@ -6,27 +6,23 @@ use coordinator_engine::{
     simulate::{Variables, simulate},
 };
 use coordinator_explain::story::{Ending, Explanation, SourceMarkKind};
-use coordinator_program::{
-    CrashMapReply, CrashMapRequest, Error, JsonJob, Language, Outcome, Request, Task,
-};
+use coordinator_program::{Error, Job, Language, Outcome, Request, Task};
 use coordinator_protocols::protocol::{FactValue, ProcessId};
 
 use crate::programs::{replies, start};
 
 /// Sends a request to a new session, as the page does.
-fn execute(source: &str, request: &str) -> Result<String, Error> {
-    let mut job = JsonJob::new(&start(source), request)?;
+fn execute(source: &str, request: &Request) -> Result<Outcome, Error> {
+    let mut job = Job::new(&start(source), request)?;
     while job.advance()?.is_some() {}
-    job.finish(&replies(source, &job.questions()))
+    let reply = serde_json::to_string(&job.finish(&replies(source, &job.questions()))?);
+    Ok(serde_json::from_str(&reply.expect("it serialises")).expect("it is an outcome"))
 }
 
 fn play(source: &str, like: Option<Scenario>) -> Scenario {
     let request = Request::Run { link: like.map(|it| Link::new(it).to_string()), participants: 2 };
-    let reply = execute(source, &serde_json::to_string(&request).expect("it serialises"))
-        .expect("the program runs");
-    let Outcome::Run { link } = serde_json::from_str(&reply).expect("it is JSON") else {
-        panic!("{reply}")
-    };
+    let reply = execute(source, &request);
+    let Ok(Outcome::Run { link }) = reply else { panic!("{reply:?}") };
     Link::parse(&link).expect("the link is valid").scenario
 }
 
@@ -36,10 +32,15 @@ fn each_crash_in_the_crash_map_of_a_python_program_replays_with_the_predicted_ou
     let (correct, (old, new)) = (task.answer(Language::Python), &task.wrong[0].python[0]);
     let source = correct.replace(old, new);
     let run = play(&source, None);
-    let request = CrashMapRequest::new(&run, "C", true).to_json();
-    let map = serde_json::from_str::<CrashMapReply>(&execute(&source, &request).unwrap())
-        .unwrap()
-        .crash_map;
+    let link = Link::new(run.clone()).to_string();
+    let crash = |process: &str, restart| Request::CrashMap {
+        link: link.clone(),
+        process: process.into(),
+        restart,
+    };
+    let request = crash("C", true);
+    let reply = execute(&source, &request);
+    let Ok(Outcome::CrashMap(map)) = reply else { panic!("{reply:?}") };
     assert!(map.moments.iter().all(|it| it.result != Ending::Unknown), "{map}");
     let trace = simulate(&run).with_shop_names();
     for same in map.moments.chunk_by(|a, b| a.outcome == b.outcome) {
@@ -60,17 +61,17 @@ fn each_crash_in_the_crash_map_of_a_python_program_replays_with_the_predicted_ou
     assert_eq!((&*last.name, &last.value), ("missing", &FactValue::Word("{}".into())));
 
     assert!(execute(correct, &request).unwrap_err().0.contains("another version"));
-    let unknown = CrashMapRequest::new(&run, "p9", false).to_json();
+    let unknown = crash("p9", false);
     assert!(execute(&source, &unknown).unwrap_err().0.contains("process `p9`"));
-    assert!(execute(&source, r#"{"crash_map":{}}"#).unwrap_err().0.contains("not valid"));
+    assert!(serde_json::from_str::<Request>(r#"{"crash_map":{}}"#).is_err());
 }
 
 #[test]
 fn the_reply_to_a_check_request_has_its_notes_and_caveats() {
     let source = Language::Python.example().replace("self.inquire(again)", "self.abort()");
     let request = Request::Check { participants: 2, query: "crashes=0&goal=safety".into() };
-    let reply = execute(&source, &serde_json::to_string(&request).unwrap()).unwrap();
-    let Outcome::Check(check) = serde_json::from_str(&reply).unwrap() else { panic!("{reply}") };
+    let reply = execute(&source, &request).unwrap();
+    let Outcome::Check(check) = reply else { panic!("{reply:?}") };
     assert_eq!((check.scope, check.notes.len(), check.caveats.len()), (Scope::Single, 1, 1));
 }
 
@@ -78,8 +79,8 @@ fn the_reply_to_a_check_request_has_its_notes_and_caveats() {
 fn a_check_request_can_ask_for_the_full_check() {
     let source = Language::Python.example().replace("self.inquire(again)", "self.abort()");
     let request = Request::Check { participants: 2, query: "full".into() };
-    let reply = execute(&source, &serde_json::to_string(&request).unwrap()).unwrap();
-    let Outcome::Check(report) = serde_json::from_str(&reply).unwrap() else { panic!("{reply}") };
+    let reply = execute(&source, &request).unwrap();
+    let Outcome::Check(report) = reply else { panic!("{reply:?}") };
     assert_eq!(report.scope, Scope::Full);
-    assert!(report.check.search.is_violation(), "{reply}");
+    assert!(report.check.search.is_violation(), "{report:?}");
 }

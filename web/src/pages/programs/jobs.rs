@@ -3,13 +3,14 @@
 use std::{cell::RefCell, future::Future, rc::Rc};
 
 use coordinator_engine::{explore::SearchSettings, scenario::Scenario, simulate::anchored};
+use coordinator_program::Outcome;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use super::{
     Store,
     grading::{TaskReport, check, judge, own_baseline},
-    requests::{Checks, Program, TaskReply},
+    requests::{Checks, Program},
     state::{Action, Finished, Of, State, Work},
 };
 use crate::platform::runner::{Error, Monitor};
@@ -79,8 +80,9 @@ impl Jobs {
 
         self.start(state, Work::Check, state.source(), async move |mut program: Program| {
             let source = program.source.clone();
-            program.monitor.on_early_failure(move |reply: TaskReply| {
-                let value = Rc::new(TaskReport::early(reply.task, checks));
+            program.monitor.on_early_failure(move |reply| {
+                let Outcome::Task(report) = reply else { return };
+                let value = Rc::new(TaskReport::early(*report, checks));
                 dispatch.dispatch(Action::FailEarly(Of { source: source.clone(), value }));
             });
 

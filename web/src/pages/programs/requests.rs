@@ -11,10 +11,8 @@ use coordinator_engine::{
 };
 use coordinator_explain::{job::JobReport, story::CrashMap};
 use coordinator_learn::solution::{Language, MAX_SOURCE};
-use coordinator_program::{CrashMapReply, CrashMapRequest, Outcome, Request, TaskReport};
+use coordinator_program::{Outcome, Request, TaskReport};
 use coordinator_protocols::num::bounded;
-use serde::{Deserialize, Serialize, de::DeserializeOwned};
-use serde_json::json;
 
 use crate::{
     hooks::use_crash_map::MapQuery,
@@ -29,12 +27,6 @@ pub(super) enum Checks {
     Thorough,
     /// Only those that apply to the task's baseline.
     Baseline,
-}
-
-/// The runner's reply to the request for a task.
-#[derive(Deserialize)]
-pub(super) struct TaskReply {
-    pub(super) task: TaskReport,
 }
 
 /// A source that the user has asked to run.
@@ -66,24 +58,20 @@ impl Program {
 
     /// Runs some of the checks of a task.
     pub(super) async fn task(&self, number: u8, checks: Checks) -> Result<TaskReport, Error> {
-        let request = match checks {
-            Checks::Thorough => json!({ "task": { "number": number, "thorough": true } }),
-            _ => json!(Request::Task { number, baseline: checks == Checks::Baseline }),
-        };
-        self.send(request).await.map(|reply: TaskReply| reply.task)
+        let (baseline, thorough) = (checks == Checks::Baseline, checks == Checks::Thorough);
+        let reply = self.send(Request::Task { number, baseline, thorough }).await?;
+        if let Outcome::Task(report) = reply { Ok(*report) } else { Err(wrong_reply()) }
     }
 
     /// Computes a crash map of a run that this program produced.
     pub(super) async fn crash_map(&self, query: &MapQuery) -> Result<CrashMap, Error> {
-        let name = query.run.trace.setup.name(query.process);
-        let request = CrashMapRequest::new(query.run.scenario(), name, query.restart).to_json();
-        let reply: CrashMapReply =
-            runner::execute(self.language, self.owner, &self.source, &request, &self.monitor)
-                .await?;
-        Ok(reply.crash_map)
+        let link = Link::new(query.run.scenario().clone()).to_string();
+        let process = query.run.trace.setup.name(query.process).into();
+        let reply = self.send(Request::CrashMap { link, process, restart: query.restart }).await?;
+        if let Outcome::CrashMap(map) = reply { Ok(map) } else { Err(wrong_reply()) }
     }
 
-    async fn send<T: DeserializeOwned>(&self, request: impl Serialize) -> Result<T, Error> {
+    async fn send(&self, request: Request) -> Result<Outcome, Error> {
         if self.source.len() > MAX_SOURCE {
             return Err(Error::new("The program is larger than 64 KiB. Shorten it to run it."));
         }
