@@ -45,37 +45,24 @@ use crate::{
     trace::{End, Tick, Trace},
     world::{Action, World},
 };
-pub use anchor::played;
-pub use anchor::step_of;
-pub use anchor::{anchored, anchored_at};
+pub use anchor::{anchored, anchored_at, played, step_of};
 use blocked::Scope;
-pub use continuation::EarlyStop;
-pub use continuation::continued;
-pub use continuation::early_stop;
-pub use continuation::simulate_patiently;
+pub use continuation::{EarlyStop, continued, early_stop, simulate_patiently};
 pub use design::{design_scenario, witness_scenario};
-pub use edit::without_idle_interventions;
-pub use edit::{Edited, edited};
+pub use edit::{Edited, edited, without_idle_interventions};
 use endless::{Loops, Samples};
-pub use forced_timeouts::ForcedTimeout;
-pub use forced_timeouts::forced_timeouts;
-pub use inspect::SourceLines;
-pub use inspect::{Variables, exchanges, simulate_first_run, simulate_prefix};
+pub use forced_timeouts::{ForcedTimeout, forced_timeouts};
+pub use inspect::{SourceLines, Variables, exchanges, simulate_first_run, simulate_prefix};
 use interventions::Interventions;
 pub use random::Random;
 use recorder::Recorder;
 pub use recording::{is_recorded, recorded};
-pub use reorder::on_one_shard;
-pub use reorder::with_timely_repairs;
 pub(crate) use reorder::without_order;
-pub use reorder::{Turn, Turns, at_level, in_order};
+pub use reorder::{Turn, Turns, at_level, in_order, on_one_shard, with_timely_repairs};
 pub use repairs::{Repair, repairs};
 use scheduler::{Due, Entry, Scheduler};
 pub use to_interventions::steer;
-pub use translation::Translation;
-pub use translation::canonical;
-pub use translation::coordinator;
-pub use translation::in_order_of_time;
+pub use translation::{Translation, canonical, coordinator, in_order_of_time};
 pub use workflow::workflow_scenario;
 
 /// The maximum number of log records, or pieces of pending work, that a process of a program may

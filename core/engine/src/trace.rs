@@ -26,8 +26,7 @@ pub use cuts::Cut;
 pub use design::{DesignRun, RuleStatus};
 pub(crate) use design::{Judged, Moment};
 use digest::Fnv;
-pub use occurrences::after;
-pub use occurrences::counts;
+pub use occurrences::{after, counts};
 pub use waiting::{Countdown, Waiting};
 
 pub use coordinator_protocols::protocol::tally::{Tally, TallyKind};

@@ -50,35 +50,31 @@ pub use assumption::Assumption;
 pub use broadcast_order::BROADCAST_SHIFT;
 pub use citation::Citation;
 pub(crate) use citation::{Citations, clauses};
-pub use compaction::compacted;
-pub use compaction::recover;
+pub use compaction::{compacted, recover};
 pub use config::{Configuration, Initiator, OptionValue};
 pub(crate) use config::{choices, mistakes, options};
 pub use cost::{Case, Convention, Costs, Described, Formula};
 pub use erased::{AnyMessage, AnyNode, AnyRecord, Code, Erased};
-pub use family::ANOMALIES;
-pub use family::DESIGN_RULES;
-pub use family::DURABLE;
-pub use family::{Ended, FamilyInfo, PropertyInfo, ProtocolFamily};
+pub use family::{
+    ANOMALIES, DESIGN_RULES, DURABLE, Ended, FamilyInfo, PropertyInfo, ProtocolFamily,
+};
 pub use hooks::{Hooks, Positions, Runnable};
-pub use info::{CUSTOM, INTERRUPT_TIMEOUTS, WORKFLOW, states};
-pub use info::{ProtocolInfo, Variant, WorkOutcomeInfo};
+pub use info::{
+    CUSTOM, INTERRUPT_TIMEOUTS, ProtocolInfo, Variant, WORKFLOW, WorkOutcomeInfo, states,
+};
 pub use labels::{MessageInfo, RecordInfo};
 pub use level::Level;
-pub use options::MistakeSetting;
-pub use options::{Choice, MAX_OPTIONS, MistakeInfo, OptionInfo, OptionKind, Options};
+pub use options::{
+    Choice, MAX_OPTIONS, MistakeInfo, MistakeSetting, OptionInfo, OptionKind, Options,
+};
 pub use phase::{Phase, Purpose};
 pub use process::{Process, ProcessId, ProcessSet, Role};
 pub use program::{ProgramKind, ScriptValues, UserProgram};
 pub use read_back::READ_BACK;
-pub use refusals::MAX_REFUSALS;
-pub use refusals::REFUSALS;
-pub use refusals::RefusalsLeft;
+pub use refusals::{MAX_REFUSALS, REFUSALS, RefusalsLeft};
 pub use roles::RoleMachine;
 pub(crate) use roles::roles;
-pub use script::quoted;
-pub use script::transaction_number;
-pub use script::{Operation, Script, ScriptError, ScriptInfo};
+pub use script::{Operation, Script, ScriptError, ScriptInfo, quoted, transaction_number};
 pub(crate) use setup::join_names;
 pub use setup::{Configured, Names, Setup};
 pub use status::{Decision, Fact, FactValue, Note, OutcomeStatus, Status};

@@ -53,11 +53,9 @@ use alloc::{borrow::Cow, vec::Vec};
 use coordinator::Coordinator;
 pub use costs::leading_costs;
 pub use info::role_states;
-pub use options::Config;
-pub use options::unnamed_mistakes;
+pub use options::{Config, unnamed_mistakes};
 use participant::Participant;
-pub use sheet::Clause;
-pub use sheet::wording;
+pub use sheet::{Clause, wording};
 
 use crate::{
     protocol::{

@@ -59,8 +59,7 @@ pub use costs::leading_costs;
 pub use info::role_states;
 pub use options::Config;
 use participant::Participant;
-pub use sheet::Clause;
-pub use sheet::wording;
+pub use sheet::{Clause, wording};
 
 use crate::protocol::{
     Context, Decision, Initiator, MessageInfo, Names, Outbox, Phase, Process, ProcessId,

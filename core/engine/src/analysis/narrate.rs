@@ -29,8 +29,7 @@ use crate::{
     trace::{Cut, End, Refused, Trace},
 };
 pub use counted::Counted;
-pub use timers::awaited_in;
-pub use timers::timeout_in;
+pub use timers::{awaited_in, timeout_in};
 
 /// Returns a qualification for a partition whose sides share a machine, or else an empty string.
 pub fn local_exception(setup: &Setup, from: ProcessSet, to: ProcessSet) -> &'static str {

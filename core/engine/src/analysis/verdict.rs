@@ -33,22 +33,19 @@ use crate::{
     snapshot::Snapshot,
     trace::Trace,
 };
-pub use atomic_commit::no_forgetting;
-pub use atomic_commit::{AtomicCommitReason, NonTriviality};
+pub use atomic_commit::{AtomicCommitReason, NonTriviality, no_forgetting};
 pub use blind_spots::BlindSpots;
 pub use blocking::{Blocking, Bound};
 pub use faults::Unrepaired;
 pub use monitor::Monitor;
-pub use program::ProgramReason;
 pub(crate) use program::RUNS;
-pub use program::failure;
+pub use program::{ProgramReason, failure};
 pub use rule::PropertyKind;
 pub(crate) use rule::PropertySet;
 pub use saga::{HalfDone, Place, SagaReason, StepCounts};
 pub(crate) use summary::{Conflicts, Summary};
 pub use termination::{Termination, Unfinished};
-pub use transactions::key;
-pub use transactions::{Anomaly, Conflict, Occurrence, Promise, TransactionReason};
+pub use transactions::{Anomaly, Conflict, Occurrence, Promise, TransactionReason, key};
 
 /// The ids of the properties that any store can be [asked for](Verdict::asking), although it may
 /// not promise them.

@@ -28,10 +28,7 @@ use crate::{
     program::Reached,
     scenario::{DEFAULT_PARTICIPANTS, Scenario},
 };
-pub use failure::Failure;
-pub use failure::Source;
-pub use failure::is_run;
-pub use failure::judged_mistakes;
+pub use failure::{Failure, Source, is_run, judged_mistakes};
 pub use plan::SHARD_SCRIPTS;
 use plan::{BRIEF, Effort, Row, Size};
 use search::RunningSearch;

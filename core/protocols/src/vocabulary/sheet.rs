@@ -9,8 +9,7 @@ use alloc::{format, string::String, vec::Vec};
 
 use serde::Serialize;
 
-pub use state::Heading;
-pub use state::State;
+pub use state::{Heading, State};
 pub(crate) use state::{quiet_restarts, under, under_any};
 
 use crate::{

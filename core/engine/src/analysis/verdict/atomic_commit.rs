@@ -14,8 +14,7 @@ use super::{
     rule::{Future, PropertySet, Rule},
 };
 pub(super) use observations::Observations;
-pub use reason::no_forgetting;
-pub use reason::{AtomicCommitReason, NonTriviality};
+pub use reason::{AtomicCommitReason, NonTriviality, no_forgetting};
 pub(super) use votes::has_read_vote;
 
 const COUNT: usize = ProtocolFamily::AtomicCommit.info().properties.len();
