@@ -246,7 +246,7 @@ async fn the_focus_moves_from_a_removed_message_to_its_receiver_despite_a_second
     // On a slow machine, a resize causes such a render.
     let store = bench.store();
     let render_again = Closure::once_into_js(move || {
-        store.dispatch(Action::View(ViewChange::Select(Selection::Process(P1))))
+        store.dispatch(Action::View(ViewChange::Select(Selection::Process(P1))));
     });
     message.unchecked_ref::<HtmlElement>().set_onblur(Some(render_again.unchecked_ref()));
     bench.store().dispatch(Action::Move(Move::End));

@@ -17,7 +17,7 @@ use coordinator_engine::{
     simulate::simulate,
 };
 use coordinator_explain::story::Explanation;
-use coordinator_program::{Job, Language, Outcome, Task, WrongAnswer};
+use coordinator_program::{Job, Language, Task, WrongAnswer};
 use similar::{DiffTag, TextDiff};
 
 use crate::{mutants, programs, setting};

@@ -27,7 +27,7 @@ pub(crate) fn use_asked_twin(state: &UseReducerHandle<State>) {
             dispatcher.dispatch(Action::show_twin(twins, *place));
         }
         (Some(_), Poll::Ready(None)) => {
-            dispatcher.dispatch(Action::View(ViewChange::AskTwin(None)))
+            dispatcher.dispatch(Action::View(ViewChange::AskTwin(None)));
         }
         _ => {}
     });

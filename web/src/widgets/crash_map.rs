@@ -205,7 +205,7 @@ fn play_moment(
             }
         }
         Err(why) => {
-            dispatch.dispatch(ViewChange::Complain(labels::sentence(&why.to_string()).into()))
+            dispatch.dispatch(ViewChange::Complain(labels::sentence(&why.to_string()).into()));
         }
     })
 }

@@ -17,7 +17,7 @@ use coordinator_engine::{
     scenario::{Link, Scenario},
 };
 use coordinator_explain::{
-    batch::{Batch, FaultRates, MachineFaults, Statistics},
+    batch::{Batch, Statistics},
     report::{CellReport, ShrinkReport, goal_in_words},
 };
 

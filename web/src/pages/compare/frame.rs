@@ -40,7 +40,7 @@ impl Reducible for Played {
         let notice = next.notice.take();
         match action {
             Action::All(RunAction::View(ViewChange::Dismiss)) => {
-                next.walk(&RunAction::View(ViewChange::Dismiss))
+                next.walk(&RunAction::View(ViewChange::Dismiss));
             }
             Action::All(action) => next.play(&action),
             // An embedded comparison has no fault menu, so a request for one only selects the

@@ -31,7 +31,7 @@ use crate::{
     },
 };
 use answer::{explanation, look};
-use results::{Progress, Results, use_results};
+use results::{Results, use_results};
 
 const TITLE: &str = "Which level prevents which anomaly?";
 

@@ -43,10 +43,10 @@ impl State {
             RunAction::Edit(Edit::Redo) => self.turn_back(false),
             RunAction::View(ViewChange::Dismiss) => self.dismiss(),
             RunAction::View(ViewChange::Say(words)) => {
-                self.notice = Some(Notice::that_goes(words.clone()))
+                self.notice = Some(Notice::that_goes(words.clone()));
             }
             RunAction::View(ViewChange::Complain(words)) => {
-                self.notice = Some(Notice::that_stays(words.clone()))
+                self.notice = Some(Notice::that_stays(words.clone()));
             }
             RunAction::View(ViewChange::Forget(sentence)) => {
                 self.notice.take_if(|notice| notice.goes_with(sentence));

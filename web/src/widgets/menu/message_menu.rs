@@ -36,7 +36,7 @@ pub(super) struct MessageMenuProps {
 pub(super) fn MessageMenu(props: &MessageMenuProps) -> Html {
     let MessageMenuProps { at, fault, dispatch } = props;
     let on_seek = use_callback(dispatch.clone(), |cursor, dispatch| {
-        dispatch.dispatch(Transport::Hold(cursor))
+        dispatch.dispatch(Transport::Hold(cursor));
     });
     let root = use_node_ref();
     let breakable = Breakable::new(at);

@@ -1,7 +1,7 @@
 //! Runs a model check, and reports each smaller case as soon as it is answered.
 
 use coordinator_checker::Progress;
-use coordinator_engine::{explore::SearchSettings, scenario::Link};
+use coordinator_engine::scenario::Link;
 use coordinator_explain::{
     job::{Job, JobBuilder},
     report::{NoteKind, NoteReport, SearchResult},

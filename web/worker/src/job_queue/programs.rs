@@ -2,17 +2,14 @@
 
 use coordinator_engine::{
     explore::{
-        Query, SearchSettings,
+        Query,
         writes::{Need, WriteSearch},
     },
     program::{Program, Reached, SetupExt},
 };
 use coordinator_explain::report::WritesReport;
 use coordinator_lab::Span;
-use coordinator_learn::{
-    blocks::Check,
-    stage::{KnownMistake, StageSearch},
-};
+use coordinator_learn::stage::{KnownMistake, StageSearch};
 use coordinator_protocols::{num::bounded, protocol::Setup};
 
 use super::{SLICE, Work, parse_scenario};
