@@ -7,24 +7,13 @@ use std::{
 };
 
 /// The sources of this crate and of the libraries whose types and links are in its messages.
-const SOURCES: [&str; 10] = [
-    "src",
-    "../../checker/src",
-    "../../core/engine/src",
-    "../../core/explain/src",
-    "../../core/protocols/src",
-    "../../design/src",
-    "../../lab/src",
-    "../../learn/src",
-    "../../saga/src",
-    "../../workflow/src",
-];
+const SOURCES: &str = include_str!("sources.txt");
 
 fn main() -> io::Result<()> {
     let mut hasher = DefaultHasher::new();
-    for folder in SOURCES {
-        println!("cargo::rerun-if-changed={folder}");
-        add(Path::new(folder), &mut hasher)?;
+    for folder in SOURCES.lines().map(|line| Path::new("../..").join(line)) {
+        println!("cargo::rerun-if-changed={}", folder.display());
+        add(&folder, &mut hasher)?;
     }
     println!("cargo::rustc-env=MESSAGES_VERSION={}", hasher.finish() >> 32);
     Ok(())

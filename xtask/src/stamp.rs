@@ -38,6 +38,10 @@ impl Inputs {
         }
         Ok(self)
     }
+
+    pub(crate) fn key(&self) -> u64 {
+        self.0.finish()
+    }
 }
 
 /// Runs `step`, unless `output` exists and the step last succeeded with the same inputs. They are recorded in
@@ -48,7 +52,7 @@ pub(crate) fn update(
     inputs: &Inputs,
     step: impl FnOnce() -> Result<()>,
 ) -> Result<()> {
-    let (stamp, key) = (name.with_added_extension("stamp"), format!("{:016x}", inputs.0.finish()));
+    let (stamp, key) = (name.with_added_extension("stamp"), format!("{:016x}", inputs.key()));
     if output.exists() && fs::read_to_string(&stamp).is_ok_and(|last| last == key) {
         return Ok(());
     }
@@ -65,7 +69,7 @@ mod tests {
     #[test]
     fn editing_adding_or_renaming_a_source_changes_the_inputs() {
         let folder = files::draft_of(&files::built().join("xtask/tests/inputs")).unwrap();
-        let key = || Inputs::new().sources(&[&folder]).unwrap().0.finish();
+        let key = || Inputs::new().sources(&[&folder]).unwrap().key();
         let write = |name: &str, text: &str| {
             fs::create_dir_all(folder.join(name).parent().unwrap()).unwrap();
             fs::write(folder.join(name), text).unwrap();

@@ -3,10 +3,10 @@ use std::sync::OnceLock;
 use std::thread;
 use std::time::Instant;
 
-use anyhow::{Error, Result};
+use anyhow::{Error, Result, ensure};
 
 use super::log::Log;
-use super::site::{Site, Status};
+use super::site::{Files, Site, Status};
 use super::waiting::describe;
 use crate::environment::Environment;
 use crate::files;
@@ -14,6 +14,7 @@ use crate::page;
 use crate::page::preview::{self, Part, Preview};
 use crate::process::with_progress;
 use crate::setup::{self, Purpose, shown};
+use crate::stamp::Inputs;
 
 /// A build of the site that is being served.
 pub(super) struct Build<'a> {
@@ -56,6 +57,7 @@ impl Build<'_> {
         self.build(&preview, Part::Play)?;
         println!("Play is ready after {}: {}", shown(self.start.elapsed()), self.url);
 
+        let sources = message_sources()?;
         let pages = self.build_pages(&preview);
         match &pages {
             Ok(()) => println!("Every page is ready after {}", shown(self.start.elapsed())),
@@ -64,7 +66,13 @@ impl Build<'_> {
 
         // The pages that work get the faster worker even if others have failed.
         if self.site.parts()[&Part::Application] == Status::Ready {
-            self.build(&preview, Part::Worker)?;
+            let files = self.compile(&preview, Part::Worker)?;
+            // The page refuses a worker that was built from other sources.
+            ensure!(
+                message_sources()? == sources,
+                "the sources have changed during the build, so the page keeps its slower worker"
+            );
+            self.site.publish(Part::Worker, files);
         }
         pages?;
         self.build(&preview, Part::Runner)?;
@@ -92,6 +100,11 @@ impl Build<'_> {
     }
 
     fn build(&self, preview: &Preview, part: Part) -> Result<()> {
+        self.site.publish(part, self.compile(preview, part)?);
+        Ok(())
+    }
+
+    fn compile(&self, preview: &Preview, part: Part) -> Result<Files> {
         let log = preview.folder_of(part).with_extension("log");
         let build = || {
             let environment = self.environment.logging_to(&log)?.with_progress_bar();
@@ -106,9 +119,7 @@ impl Build<'_> {
             eprintln!("{diagnostics}");
         }
 
-        let files = result.map_err(|error| self.fail(part, &error, &diagnostics))?;
-        self.site.publish(part, files);
-        Ok(())
+        result.map_err(|error| self.fail(part, &error, &diagnostics))
     }
 
     /// Shows an error in place of the pages that need a part, and returns it for the terminal.
@@ -117,4 +128,10 @@ impl Build<'_> {
         self.site.set(part, Status::Failed { error: text });
         Error::msg(format!("cannot build \"{}\": {error:#}", part.title()))
     }
+}
+
+/// Returns a hash of the sources from which the workers' messages get their version.
+fn message_sources() -> Result<u64> {
+    let folders: Vec<&str> = include_str!("../../../web/worker/sources.txt").lines().collect();
+    Ok(Inputs::new().sources(&folders)?.key())
 }

@@ -9,7 +9,7 @@ use crate::page::preview::Part;
 use crate::process::hash;
 
 /// The contents of files, by relative URL. They are served from memory, so that no URL can reach another file.
-type Files = BTreeMap<String, Vec<u8>>;
+pub(super) type Files = BTreeMap<String, Vec<u8>>;
 
 /// The state of a part's build.
 #[derive(Clone, Debug, PartialEq, Eq)]
