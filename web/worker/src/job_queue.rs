@@ -110,6 +110,14 @@ impl JobQueue {
         }
     }
 
+    /// Stops a search, or refuses the request of another worker.
+    pub(crate) fn hear_other(&mut self, ticket: Ticket, request: &AnyRequest) -> Response {
+        match request {
+            AnyRequest::Stop(search) => self.stop(*search),
+            _ => Some((ticket, AnyReply::Failed("the request is for another worker".into()))),
+        }
+    }
+
     /// Accepts a request to check a saga.
     ///
     /// Only this method may start the check of a saga, and the queue holds its jobs as trait

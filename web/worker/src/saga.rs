@@ -305,12 +305,14 @@ mod tests {
     }
 
     #[test]
-    fn the_check_of_a_saga_can_be_stopped() {
+    fn the_check_of_a_saga_is_refused_by_other_workers_and_can_be_stopped() {
         let input = Input::File { source: TEMPLATES[0].source.into(), assumptions: String::new() };
         let saga = request::Saga { input, settings: Settings::default() };
         let mut queue = JobQueue::default();
-        assert_eq!(queue.hear(3, saga.into(), 0.0), None);
-        assert!(matches!(queue.hear(0, AnyRequest::Stop(3), 0.0), Some((3, AnyReply::Done(_)))));
+        let saga = AnyRequest::from(saga);
+        assert!(matches!(queue.hear_other(2, &saga), Some((2, AnyReply::Failed(_)))));
+        assert_eq!(queue.hear(3, saga, 0.0), None);
+        assert!(matches!(queue.hear_other(0, &AnyRequest::Stop(3)), Some((3, AnyReply::Done(_)))));
     }
 
     #[test]

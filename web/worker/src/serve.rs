@@ -36,7 +36,7 @@ pub fn serve_searches() {
         AnyRequest::Search(request) => {
             connection.queue.borrow_mut().hear_search(ticket, request, js_sys::Date::now())
         }
-        other => connection.hear_other(ticket, &other),
+        other => connection.queue.borrow_mut().hear_other(ticket, &other),
     });
 }
 
@@ -48,7 +48,7 @@ pub fn serve_searches() {
 pub fn serve_files() {
     listen(|connection, ticket, request| match request {
         AnyRequest::File(request) => Some((ticket, connection.answer_file(ticket, request))),
-        other => connection.hear_other(ticket, &other),
+        other => connection.queue.borrow_mut().hear_other(ticket, &other),
     });
 }
 
@@ -63,7 +63,7 @@ pub fn serve_sagas() {
         AnyRequest::Saga(request) => {
             connection.queue.borrow_mut().hear_saga(ticket, request, js_sys::Date::now())
         }
-        other => connection.hear_other(ticket, &other),
+        other => connection.queue.borrow_mut().hear_other(ticket, &other),
     });
 }
 
@@ -126,14 +126,6 @@ impl Connection {
         // The check of a design has no time slices, so it posts its progress itself.
         let post = |reply| post_reply(&self.page, ticket, &reply);
         files::answer(request, js_sys::Date::now, post)
-    }
-
-    /// Stops a search, or refuses the request of another worker.
-    fn hear_other(&self, ticket: Ticket, request: &AnyRequest) -> Response {
-        match request {
-            AnyRequest::Stop(search) => self.queue.borrow_mut().stop(*search),
-            _ => Some((ticket, AnyReply::Failed("the request is for another worker".into()))),
-        }
     }
 
     fn take_turn(&self) {

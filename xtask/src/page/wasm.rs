@@ -10,7 +10,7 @@ use crate::files::built;
 use crate::process::{hash, run_if_changed};
 use crate::toolchain::WASM;
 
-/// The binaries of the workers. `Request::worker_kind` says which one answers a request.
+/// The binaries of the workers. `AnyRequest::worker_kind` says which one answers a request.
 pub(super) const WORKERS: [&str; 3] = ["worker", "file_worker", "saga_worker"];
 
 /// Returns the command that compiles some packages for the browser. `--bin` selects among their binaries.

@@ -8,7 +8,7 @@ use super::{Lineage, State};
 use crate::run::model::history::Visit;
 
 impl State {
-    /// Serialises the session for [`Action::Resume`](super::Action::Resume).
+    /// Serialises the session for [`Edit::Resume`](super::Edit::Resume).
     pub(crate) fn visit(&self) -> String {
         let Self { run, cursor, furthest, by_hand, history, .. } = self.kept();
         let mut history = Rc::unwrap_or_clone(history);
