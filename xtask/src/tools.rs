@@ -60,7 +60,8 @@ pub(crate) const WASM_SPLIT: Tool = Tool {
     minimum: None,
     prebuilt: None,
 };
-/// Only one version is accepted, because the size budget depends on the optimiser's output.
+/// Only one version is accepted, because the size budget depends on the optimiser's output. This is the latest that
+/// conda-forge has. Version 134 of npm takes twice as long, and makes the search worker smaller by only 0.01%.
 pub(crate) const WASM_OPT: Tool = Tool {
     package: "binaryen",
     programs: &["wasm-opt"],
