@@ -72,7 +72,11 @@ impl Picture for Paxos {
             drawing.cards.push(self.section(leader.id, Some(state), Vec::new()));
         }
         for (id, acceptor) in stored.acceptors() {
-            let state = states::acceptor(at, &stored, *id, acceptor, layout.state(*id, 1));
+            let mut state = states::acceptor(at, &stored, *id, acceptor, layout.state(*id, 1));
+            // Such a card has room for its votes only, and its accessible name must agree with it.
+            if layout.scale.is_low && layout.is_narrow() && state.0 == Tone::Idle {
+                state.1.clear();
+            }
             drawing.cards.push(self.section(*id, Some(state), vec![votes.held(*id, acceptor)]));
         }
 

@@ -225,6 +225,7 @@ impl NodeModel {
         if self.locks {
             words.push("holds locks".into());
         }
+        words.retain(|word| !word.is_empty());
         words.join(", ")
     }
 }
