@@ -130,7 +130,8 @@ async function startFirefox(program, preferences = '') {
   await send('session.new', { capabilities: {} });
   const { contexts: [{ context }] } = await send('browsingContext.getTree', {});
   return new Visit({
-    open: (url) => send('browsingContext.navigate', { context, url, wait: 'complete' }),
+    // Firefox may abort a navigation, as when the page that it leaves rewrites its address meanwhile.
+    open: (url) => eventually(() => send('browsingContext.navigate', { context, url, wait: 'complete' })),
     async evaluate(expression) {
       const asked = { expression: `JSON.stringify(${expression})`, target: { context }, awaitPromise: true };
       const { result, exceptionDetails } = await send('script.evaluate', asked);
