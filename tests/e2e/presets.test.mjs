@@ -24,7 +24,9 @@ suite('a preset question', (test) => {
     await headline(page, 'Yes. A crash can block 2PC.').waitFor();
     await ask(page, SAFE);
     const yes = headline(page, /^Yes\. No property is violated by the faults tried with 3 participants\.$/);
-    await result(page).getByText('Proved with 3 participants: safety without rivals, for any number of faults.').waitFor();
+    await result(page)
+      .getByText('Proved with 3 participants: safety without rivals, for any number of faults.')
+      .waitFor();
     assert.equal(await yes.getAttribute('class'), 'answer none');
     await eventually(async () => assert.match(await said(page), /^Yes\. No property is violated/));
     assert.ok(!(await page.getByRole('table', { name: 'Properties' }).isVisible()));

@@ -92,7 +92,8 @@ async function run(definition, { steps, works }, faults) {
   const { applied, calls, hasOutage } = world;
   const isWhole = applied.size === 0 || (ending === 'succeeded' && applied.size === steps);
   // Only a person can settle a step that has failed after its effect, if the saga has no task to undo it.
-  const canUndo = (/** @type {number} */ id) => tasks(definition).some(([name]) => works[name].kind === 'undo' && works[name].id === id);
+  const canUndo = (/** @type {number} */ id) =>
+    tasks(definition).some(([name]) => works[name].kind === 'undo' && works[name].id === id);
   const isStuck = faults.some((it) => it.hasEffect && !canUndo(it.id));
   const isHandedOver = (hasOutage || isStuck) && calls.some((it) => it.kind === 'alert');
   const flaws = [];

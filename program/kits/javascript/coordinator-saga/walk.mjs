@@ -54,7 +54,8 @@ export class Walk {
         slow.line,
         `\`${slow.declared.name}\` is repeated more than ${MAX_SLOW_RETRIES} times with other calls in between; limit the loop`,
       );
-    if (this.#failed.size === 0) for (const { key, declared } of execution.calls) this.recorder.usual.set(key, declared.name);
+    if (this.#failed.size === 0)
+      for (const { key, declared } of execution.calls) this.recorder.usual.set(key, declared.name);
     for (const { key, declared } of execution.calls)
       if (declared.role === 'step' && !this.recorder.usual.has(key)) this.#fallbacks.set(key, declared.name);
     const timers = only ? [] : [...execution.timers];
@@ -165,9 +166,10 @@ export class Walk {
   /** It takes a failure to reach a fallback, so each allows one more. So do the further requests of one step. */
   #furtherFailures() {
     const usual = new Set(this.recorder.usual.values());
-    const steps = [...Map.groupBy(this.#fallbacks.values(), (name) => name)];
-    const further = steps.map(([name, requests]) => requests.length - Number(!usual.has(name)));
-    const fallbacks = steps.filter(([name]) => !usual.has(name));
+    const requests = [...this.#fallbacks.values()];
+    const steps = [...new Set(requests)];
+    const further = steps.map((name) => requests.filter((it) => it === name).length - Number(!usual.has(name)));
+    const fallbacks = steps.filter((name) => !usual.has(name));
     return Math.min(fallbacks.length + Math.max(0, ...further), MAX_FURTHER_FAILURES);
   }
 

@@ -116,7 +116,8 @@ ATTEMPTS: dict[str, list[Attempt]] = {
         ]),
         (INCONCLUSIVE, "reads a random number", [("import functools", "import os, functools"),
                                                  ("now()", "os.urandom(1)[0] + 2")]),
-        (INCONCLUSIVE, "reads a random number", [("import os", "import secrets"), ("os.urandom", "secrets.token_bytes")]),
+        (INCONCLUSIVE, "reads a random number", [("import os", "import secrets"),
+                                                 ("os.urandom", "secrets.token_bytes")]),
         (PASS, "", [("token_bytes(1)", "token_bytes(16)")]),
     ],
     "formula-method.py": [
