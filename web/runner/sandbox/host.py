@@ -148,7 +148,10 @@ class Host:
 
     def run_saga(self, source: str) -> str | None:
         sys.stdout = output = Output()
-        with contextlib.suppress(SystemExit):
+        loading = importlib.import_module("coordinator_saga.loading")
+        with contextlib.suppress(SystemExit), contextlib.ExitStack() as stack:
+            stack.callback(loading.finish)
+            loading.watch()
             self.run_main(source)
             # A file that is written for pytest does not call `record`.
             if RECORDING not in output.getvalue():

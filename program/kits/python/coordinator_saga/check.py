@@ -99,6 +99,8 @@ def _record_here(saga: BaseSaga, bounds: tuple[int, int], finder: transfer.Finde
 def _behaviour(recording: dict[str, Any]) -> dict[str, Any]:
     """Removes the digests, which depend on the name of a script's module and on pytest's rewriting of `assert`."""
     labels: dict[str, int] = {}
+    # Only the new process was watched while it loaded.
+    recording["branches"] = [it for it in recording.get("branches", ()) if it["side"] not in ("clock", "random")]
     for call in recording.get("calls", ()):
         call.pop("arguments", None)
     for node in recording.get("nodes", ()):

@@ -18,8 +18,8 @@ from functools import partial
 from types import BuiltinFunctionType
 from typing import Any
 
-from .branches import NAMES
 from .event_loop import Loop
+from .reads import NAMES
 from .values import is_standard_library
 
 _THREAD = "the function starts a thread, which cannot be followed; use asyncio, or declare the function that starts it"
@@ -97,6 +97,9 @@ def _expose_partials(stack: ExitStack, replacements: dict[int, Callable[..., Any
     Returns the class that stands in for `partial`, and does the same for the partials that are created later.
     """
     def visible(function: Any) -> Any:
+        # A partial that was created while the program loaded needs this recording's replacement.
+        if getattr(getattr(function, "__code__", None), "co_filename", None) == __file__:
+            function = getattr(function, "__wrapped__", function)
         is_hidden = type(function) is BuiltinFunctionType and function.__name__ in NAMES
         return replacements.get(id(function)) or _in_this_thread(function, function) if is_hidden else function
 

@@ -18,6 +18,7 @@ from pathlib import Path
 from types import CellType, CodeType, FunctionType, ModuleType
 from typing import Any
 
+from . import loading
 from .base import VERSION, BaseSaga, code_of
 
 FOLDER = "COORDINATOR_SAGA_FOLDER"
@@ -58,6 +59,7 @@ def record(*, is_importing: bool) -> None:
     if not is_importing:
         sys.path[:] = path
         sys.meta_path.insert(0, Finder(locations))
+        loading.watch()
     try:
         saga = _Unpickler(data, main).load()
     except AttributeError:

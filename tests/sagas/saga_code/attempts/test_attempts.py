@@ -42,6 +42,7 @@ def check_inside(check: str, replacement: str = "") -> list[Edit]:
     return [(check, replacement), ("= await charge(orderId);", f"= await charge(orderId);\n{check}")]
 
 
+IMPORTED = ("other-file-rules.mjs", "loading_rules.py")
 ATTEMPTS: dict[str, list[Attempt]] = {
     "error-code.mjs": [
         (INCONCLUSIVE, "untried-branch", []),
@@ -119,6 +120,18 @@ ATTEMPTS: dict[str, list[Attempt]] = {
         (INCONCLUSIVE, "reads a random number", [("import os", "import secrets"),
                                                  ("os.urandom", "secrets.token_bytes")]),
         (PASS, "", [("token_bytes(1)", "token_bytes(16)")]),
+    ],
+    "loading.py": [
+        (INCONCLUSIVE, "in loading_rules.py", []),
+        (PASS, "", [("import Saga", "import Saga, finding"), declare(
+            'accepted=[finding("untried-branch", "undo = refund if datetime.datetime.now().year < 3000 else print", '
+            '"reads the clock", "in loading_rules.py", reason="Known")]')]),
+        (INCONCLUSIVE, "reads a random number", [("def checkout", "import random; random.random()\ndef checkout")]),
+        (INCONCLUSIVE, "reads the clock", [
+            ("import random; random.random()", "import functools, time; functools.partial(time.time)()"),
+        ]),
+        # These read the clock only for themselves.
+        (PASS, "", [("functools.partial(time.time)()", "import logging.config, uuid; logging.error(uuid.uuid4())")]),
     ],
     "formula-method.py": [
         (INCONCLUSIVE, "ship", []),
@@ -228,7 +241,7 @@ class Attempts(unittest.TestCase):
         return subprocess.run(command, cwd=self.folder, env=environment, capture_output=True, text=True)
 
     def test_every_program_is_in_the_table(self) -> None:
-        self.assertEqual({it.name for it in PROGRAMS.glob("*.*")}, {*ATTEMPTS, "other-file-rules.mjs"})
+        self.assertEqual({it.name for it in PROGRAMS.glob("*.*")}, {*ATTEMPTS, *IMPORTED})
 
     def test_a_saga_passes_only_once_it_is_corrected(self) -> None:
         for name, attempts in ATTEMPTS.items():
@@ -239,6 +252,12 @@ class Attempts(unittest.TestCase):
                     (machine,) = json.loads(done.stdout)["machines"]
                     self.assertEqual(done.returncode, status, [machine[key] for key in ("summary", "gaps", "cautions")])
                     self.assertIn(text, str([machine[key] for key in REASONS[status]]))
+
+    def test_a_program_that_cannot_be_watched_while_it_loads_is_an_error(self) -> None:
+        command = [CLI, "saga", "check", "--exec", "--", sys.executable, "-E", "loading.py"]
+        done = subprocess.run(command, cwd=self.folder, capture_output=True, text=True)
+        self.assertEqual(done.returncode, 2)
+        self.assertIn("-E, -I and -S", done.stderr)
 
     def test_a_refusal_among_the_results_does_not_pass(self) -> None:
         for name, helper, results, refusals in [

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import importlib
 import json
 import os
 import re
@@ -123,6 +124,7 @@ class Cases(unittest.TestCase):
         if name.startswith("temporal"):
             # Importing the SDK takes longer than a check, so these programs share this process.
             with open(f"{path}.json", "w", encoding="utf-8") as file, contextlib.redirect_stdout(file):
+                importlib.import_module("coordinator_saga.loading").watch()
                 runpy.run_path(path, run_name="__main__")
             command = ["cat", file.name]
         # The programs share the compiled kit in the temporary folder.

@@ -102,6 +102,16 @@ test('the clock and random numbers count through a package, but not through a lo
   assert.deepEqual(sidesOf(record(program(`log(); if (!order.id) return;\n${PAID}`, { after }), files)), []);
 });
 
+test('the clock and random numbers count while a module loads, unless a package only loads itself', () => {
+  mkdirSync(join(folder, 'node_modules', 'hours'), { recursive: true });
+  const files = { 'node_modules/hours/index.js': 'Date.now(); module.exports = () => new Date().getHours();' };
+  const imports = "import hour from 'hours'; import { randomBytes } from 'node:crypto';";
+  const sides = (line) => sidesOf(record(`${imports} ${line} ${program(PAID)}`, files));
+  assert.deepEqual(sides('randomBytes(16);'), []);
+  assert.deepEqual(sides('hour();'), ['1 clock']);
+  assert.deepEqual(sides('randomBytes(1);'), ['1 random']);
+});
+
 test('the clock counts through a reference that was taken before the kit was imported', () => {
   const files = { 'clock.mjs': 'export const clock = { now: Date.now, random: Math.random };' };
   const main = `import { clock } from './clock.mjs'; ${program(`${PAID}clock.now();\nclock.random();\nDate();`)}`;
