@@ -3,10 +3,13 @@
 //! Any argument may be one, unless its name or its text shows a reason, a status, an amount or the
 //! like, which often differ on purpose.
 
+use std::collections::BTreeSet;
+
 use crate::{
     Caveat, CaveatKind,
     error::quoted,
-    names::{Targets, is_direction_name, is_location_name, is_place_name, may_name_place},
+    names::{Targets, is_direction_name, is_place_name, may_locate_request, may_name_place},
+    words::listed,
 };
 
 /// The expressions of Step Functions whose value differs from one state to the next.
@@ -58,17 +61,26 @@ impl Argument {
         ["$", "$states.input"].contains(&&*self.text) && !is_place_name(&self.name)
     }
 
-    /// Returns the name of the location that this argument gives, unless a call gets its value too.
-    fn lone_location(&self, others: &[&Self]) -> Option<&str> {
+    /// Returns whether this may be an id or a place that another call lacks.
+    fn is_lacking_in(&self, others: &[&Self]) -> bool {
         let has = |it: &&Self| {
             it.is_whole()
                 || it.agrees(self)
                 || it.path_to(self).is_some()
+                || self.path_to(it).is_some()
+                || it.path == self.path
                 || (it.name == self.name && !it.name.is_empty())
                 || it.text.contains(&self.text)
         };
-        let name = self.path.iter().chain([&self.name]).rfind(|key| is_location_name(key))?;
-        (self.text != "null" && !others.iter().any(has)).then_some(name)
+        may_locate_request(&self.name)
+            && !self.is_whole()
+            && (self.is_read() || targets(others).lacks(&self.text))
+            && !others.iter().any(has)
+    }
+
+    /// Returns its name, or else its text.
+    fn label(&self) -> &str {
+        if self.name.is_empty() { &self.text } else { &self.name }
     }
 
     /// Returns the path of the innermost list that has this argument, unless that is the whole payload.
@@ -103,31 +115,51 @@ pub(crate) fn disagreements(
     (undo, arguments): &(&str, Vec<&Argument>),
 ) -> Vec<Caveat> {
     let mut caveats = other_values((step, &parts(given)), (undo, &parts(arguments)));
-    let mut add = |argument: &Argument, line: u32, message: String| {
-        caveats.push(
-            Caveat::new(CaveatKind::OtherValue, line, &message).of_read(undo, &argument.text),
-        );
-    };
 
     let [state, step] = [*undo, *step].map(quoted);
     for own in arguments {
-        let value = quoted(&own.text);
         let is_list = |it: &&&Argument| {
             it.name != own.name && it.path_to(own).is_some_and(|rest| rest.starts_with('['))
         };
-        if let Some(name) = own.lone_location(given).map(quoted) {
-            add(own, own.line, format!("{state} passes {value} as {name}, and {step} does not"));
-        } else if let Some(list) = given.iter().find(is_list).map(|it| quoted(&it.text)) {
-            add(own, own.line, format!("{state} passes only {value}, where {step} passes {list}"));
-        }
-    }
-    for (theirs, own) in given.iter().filter_map(|it| Some((it, arguments.first()?))) {
-        if let Some(name) = theirs.lone_location(arguments).map(quoted) {
-            let value = quoted(&theirs.text);
-            add(theirs, own.line, format!("{step} passes {value} as {name}, and {state} does not"));
+        if let Some(list) = given.iter().find(is_list).map(|it| quoted(&it.text)) {
+            let value = quoted(&own.text);
+            let message = format!("{state} passes only {value}, where {step} passes {list}");
+            let caveat = Caveat::new(CaveatKind::OtherValue, own.line, &message);
+            caveats.push(caveat.of_read(undo, &own.text));
         }
     }
     caveats
+}
+
+/// Returns a caveat for each possible id or place that only a compensation gets, and one for all
+/// that only its step gets. `is_result` tells whether a value comes from the step's reply.
+pub(crate) fn lone_arguments(
+    (step, given): &(&str, Vec<&Argument>),
+    (undo, arguments): &(&str, Vec<&Argument>),
+    is_result: impl Fn(&Argument) -> bool,
+) -> Vec<Caveat> {
+    let [state, step] = [*undo, *step].map(quoted);
+    let caveat = |line: u32, field: &str, message: String| {
+        Caveat::new(CaveatKind::LoneValue, line, &message).of_read(undo, field)
+    };
+
+    let added = arguments.iter().filter(|it| !is_result(it) && it.is_lacking_in(given));
+    let added = added.map(|it| {
+        let message = format!("{state} passes {}, and {step} does not", quoted(&it.text));
+        caveat(it.line, &it.text, message)
+    });
+
+    // The step's reply may say where the request is kept.
+    let has_result = arguments.iter().any(|it| is_result(it));
+    let omitted = given.iter().filter(|it| !has_result && it.is_lacking_in(arguments));
+    let omitted: BTreeSet<&str> = omitted.map(|it| it.label()).collect();
+    let omitted: Vec<&str> = omitted.into_iter().collect();
+    let omission = arguments.first().filter(|_| !omitted.is_empty()).map(|first| {
+        let names = listed(&omitted.iter().map(|it| quoted(it)).collect::<Vec<_>>(), "and");
+        let message = format!("{step} passes {names}, and {state} does not");
+        caveat(first.line, &omitted.join(", "), message)
+    });
+    added.chain(omission).collect()
 }
 
 fn parts<'a>(arguments: &[&'a Argument]) -> Vec<&'a Argument> {

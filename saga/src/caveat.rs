@@ -101,7 +101,7 @@ impl Reliance {
         }
 
         // A misspelt id is also another id, so the comparison waits until its read is settled.
-        let is_comparison = |caveat: &Caveat| caveat.kind == CaveatKind::OtherValue;
+        let is_comparison = |caveat: &Caveat| caveat.kind.is_comparison();
         let read = |caveat: &Caveat| caveat.acceptance.clone().map(|it| (it.tasks, it.field));
         let doubted: BTreeSet<_> = open.iter().filter(|it| !is_comparison(it)).map(read).collect();
         open.retain(|it| !is_comparison(it) || !doubted.contains(&read(it)));

@@ -21,6 +21,8 @@ pub enum CaveatKind {
     RollbackInput,
     /// A compensation gets another id or place than its step.
     OtherValue,
+    /// Only one of a step and its compensation gets a value that may be an id or a place.
+    LoneValue,
     /// An operation gets a value that it may reject.
     InvalidValue,
     /// An alert goes to the placeholder that a fix has written.
@@ -36,6 +38,11 @@ impl CaveatKind {
             self,
             Self::InvalidDefinition | Self::Limit | Self::PlaceholderTopic | Self::Omitted
         )
+    }
+
+    /// Returns whether the caveat compares the arguments of a step and its compensation.
+    pub(crate) const fn is_comparison(self) -> bool {
+        matches!(self, Self::OtherValue | Self::LoneValue)
     }
 
     /// Returns the doubt in general words, and the change that settles it.
@@ -68,6 +75,10 @@ impl CaveatKind {
             Self::OtherValue => [
                 "A compensation gets another id or place than its step",
                 "Pass it the same value as the step, or confirm that it finds the step's effect with this one",
+            ],
+            Self::LoneValue => [
+                "Only one of a step and its compensation gets a value that may be an id or a place",
+                "Pass it to both, or confirm that the compensation finds the step's effect anyway",
             ],
             Self::InvalidValue => [
                 "A state can fail on a value that it does not expect",

@@ -8,7 +8,7 @@ mod effect;
 mod opposites;
 
 pub(crate) use arguments::{
-    Targets, is_direction_name, is_key_name, is_location_name, is_place_name, is_reason,
+    Targets, is_direction_name, is_key_name, is_place_name, is_reason, may_locate_request,
     may_name_place,
 };
 

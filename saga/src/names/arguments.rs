@@ -9,10 +9,8 @@ const REQUESTS: &str =
     "key order request saga transaction booking reservation payment transfer trip";
 const IDS: &str = "id ref reference";
 /// The words that, like [`IDS`], end the names of ids and places.
-const PLACES: &str =
-    "uuid guid sku number account wallet seat room cluster host bucket table queue";
-/// The places that decide where a request is kept, so that its id alone may not find it.
-const LOCATIONS: &str = "warehouse depot store site location region zone branch tenant shard";
+const PLACES: &str = "uuid guid sku number account wallet seat room cluster host bucket table queue \
+    warehouse depot store site location region zone branch tenant shard";
 /// The words that can follow a place without changing its meaning.
 const SUFFIXES: &str = "name code";
 /// The words in the name of an id that each call may have its own value of.
@@ -20,7 +18,7 @@ const PER_CALL: &str =
     "trace span correlation deduplication idempotency message attempt retry sequence";
 /// The words that end the names of values which are neither ids nor places.
 const DETAILS: &str = "reason cause error status action operation op command method function \
-    expression amount total price cost cent quantity qty count delta currency text note comment \
+    expression sql amount total price cost cent quantity qty count delta currency text note comment \
     description subject memo timeout delay second ttl timestamp at";
 const DIRECTIONS: &str = "from to source target origin destination src dst sender recipient payer \
     payee debit credit";
@@ -50,16 +48,14 @@ fn ends_in(name: &Name, lists: &[&str]) -> bool {
 /// Returns whether a name is known to be that of an id or a place.
 pub(crate) fn is_place_name(name: &str) -> bool {
     let parsed = Name::new(name);
-    (ends_in(&parsed, &[IDS, PLACES, LOCATIONS]) || Name::mentions(name, "businesskey"))
+    (ends_in(&parsed, &[IDS, PLACES]) || Name::mentions(name, "businesskey"))
         && !parsed.has(PER_CALL)
 }
 
-/// Returns whether a name, such as `warehouse_id`, is that of a place which both a step and its
-/// compensation may need.
-pub(crate) fn is_location_name(name: &str) -> bool {
-    let words = Name::new(name).words;
-    let noun = words.iter().rfind(|word| !is_in(IDS, word) && !is_in(SUFFIXES, word));
-    noun.is_some_and(|noun| is_in(LOCATIONS, noun))
+/// Returns whether a compensation may need an argument of this name, besides the key of its
+/// request, to find what its step has done.
+pub(crate) fn may_locate_request(name: &str) -> bool {
+    may_name_place(name) && !is_key_name(name)
 }
 
 /// Returns whether a name may be that of an id or a place, on which a step and its compensation

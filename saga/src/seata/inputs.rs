@@ -168,9 +168,12 @@ pub(super) fn reliance(chart: &Chart, blind: &BTreeSet<usize>) -> Reliance {
 fn disagreements(chart: &Chart, index: usize, undo: &State) -> Vec<Caveat> {
     let step = &chart.states[index];
     // The step's own result may identify its effect as well as its arguments do.
-    let (name, mut passed) = call(undo);
-    passed.retain(|it| set_by(step).all(|name| !it.text.contains(&format!("[{name}]"))));
-    let mut caveats = arguments::disagreements(&call(step), &(name, passed));
+    let is_result = |it: &Argument| set_by(step).any(|name| it.text.contains(&format!("[{name}]")));
+    let (forward, mut backward) = (call(step), call(undo));
+    let lone = arguments::lone_arguments(&forward, &backward, is_result);
+    backward.1.retain(|it| !is_result(it));
+    let mut caveats = arguments::disagreements(&forward, &backward);
+    caveats.extend(lone);
 
     let later =
         chart.reach([index], |it| it.successors().into_iter().chain(it.handlers()).collect());

@@ -80,7 +80,12 @@ fn disagreements(machine: &StateMachine, roles: &Roles, uses: &BTreeSet<Use>) ->
     let pairs = roles.rows.values().flat_map(|row| {
         row.assumption.undoes.iter().filter_map(|step| call(step).zip(call(&row.task)))
     });
-    let differing = pairs.flat_map(|(step, undo)| arguments::disagreements(&step, &undo));
+    let differing = pairs.flat_map(|(step, undo)| {
+        let is_result =
+            |it: &Argument| it.reply.is_some_and(|at| machine.states[at].name == step.0);
+        let lone = arguments::lone_arguments(&step, &undo, is_result);
+        arguments::disagreements(&step, &undo).into_iter().chain(lone)
+    });
     let late = roles.rows.values().flat_map(|row| {
         let arguments = passed.get(&*row.task).into_iter().flatten();
         arguments.filter_map(|it| from_later_reply(machine, &row.task, &row.assumption.undoes, it))

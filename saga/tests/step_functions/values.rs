@@ -45,7 +45,9 @@ fn only_the_ids_and_places_of_a_step_and_its_compensation_are_compared() {
         (json!({ "warehouse": { "id": "north" } }), json!({ "warehouse": "north" }), false),
         (json!({ "warehouse.$": "$.a.b" }), json!({ "order.$": "$.a" }), false),
         (json!({ "warehouse.$": "$.a" }), json!({ "kind": "undo", "Payload.$": "$" }), false),
-        (json!({ "sku.$": "$.a", "id.$": "$.b" }), json!({ "id.$": "$.b" }), false),
+        (json!({ "sku.$": "$.a", "id.$": "$.b" }), json!({ "id.$": "$.b" }), true),
+        (json!({ "city": "Oslo", "id.$": "$.b" }), json!({ "id.$": "$.b" }), true),
+        (json!({ "amount": 5, "gift": true, "id.$": "$.b" }), json!({ "id.$": "$.b" }), false),
         (json!({ "holdId.$": "States.UUID()" }), json!({ "holdId.$": "States.UUID()" }), true),
         (json!({ "id.$": "$$.State.Name" }), json!({ "id.$": "$$.State.Name" }), true),
         (json!({ "id.$": "$$.Execution.Id" }), json!({ "id.$": "$$.Execution.Id" }), false),
@@ -62,7 +64,9 @@ fn only_the_ids_and_places_of_a_step_and_its_compensation_are_compared() {
         definition["States"]["ReleaseStock"]["Parameters"] = undo.clone();
         // With the same function and parameters, it would repeat the step.
         definition["States"]["ReleaseStock"]["Resource"] = json!("${Release}");
-        assert_eq!(has(&definition, CaveatKind::OtherValue), differs, "{undo}");
+        let own = report(&definition);
+        let is_lone = own.accepted_caveats.iter().any(|it| it.kind == CaveatKind::LoneValue);
+        assert_eq!(is_lone || has(&definition, CaveatKind::OtherValue), differs, "{undo}");
     }
 }
 

@@ -1,6 +1,9 @@
-//! Checks for a user who has confirmed that the workflow is a saga, and that its premises hold.
+//! Checks for a user who has confirmed that the workflow is a saga, that its premises hold, and
+//! that each compensation gets the arguments that it needs.
 
-use coordinator_saga::{Assumptions, Checker, Error, Fixed, Question, Review, Settings};
+use coordinator_saga::{
+    Acceptance, Assumptions, CaveatKind, Checker, Error, Fixed, Question, Review, Settings,
+};
 
 /// Repeats a check with more answers, until it asks about no premise.
 fn confirming<T>(
@@ -15,6 +18,10 @@ fn confirming<T>(
             if question.is_premise || question.claim == Question::IS_SAGA {
                 more.set_answer(&machine.name, &question.claim, Some(true));
             }
+        }
+        let lone = machine.caveats.iter().filter(|it| it.kind == CaveatKind::LoneValue);
+        for acceptance in lone.filter_map(|it| it.acceptance.clone()) {
+            more.accept(&machine.name, Acceptance { reason: "Not needed".into(), ..acceptance });
         }
     }
     if more == *saved { Ok(result) } else { confirming(&more, check, review) }

@@ -13,7 +13,7 @@ use crate::{
     code::recording::Intent,
     error::quoted,
     names::{
-        Targets, is_direction_name, is_key_name, is_location_name, is_place_name, is_reason,
+        Targets, is_direction_name, is_key_name, is_place_name, is_reason, may_locate_request,
         may_name_place,
     },
 };
@@ -24,6 +24,13 @@ enum Doubt {
     Other,
     Lone,
     Shortened,
+}
+
+/// A step's request, or its compensation.
+struct Call<'a> {
+    name: &'a str,
+    arguments: Option<usize>,
+    ids: &'a Set,
 }
 
 impl Comparison<'_, '_> {
@@ -89,22 +96,39 @@ impl Comparison<'_, '_> {
         places.map(|(name, _)| (*name).into()).collect()
     }
 
-    /// Returns the names of the locations in one call's arguments that the other call lacks. A call
-    /// does not name one by passing a whole input, such as an order.
-    fn lone_locations(&self, arguments: Option<usize>, other: &Set) -> Vec<String> {
+    /// Returns the names of one call's arguments that may be ids or places, and that the other call
+    /// lacks. A call does not name one by passing a whole input, such as an order.
+    fn lone_arguments(&self, own: &Call<'_>, other: &Call<'_>) -> Vec<String> {
         let values = self.values;
         let is_record = |value: &usize| self.is_input(*value) && values.text(*value).is_none();
-        let records =
-            values.fields(arguments).into_iter().map(|(_, value)| value).filter(is_record);
-        let passed = values.ids(records);
-        let is_lone = |part: &&Part<'_>| {
-            let mut ids = &values.ids([part.value]) - &passed;
-            ids.retain(|id| !values.is_missing(*id));
-            !ids.is_empty() && !values.overlap(&ids, other)
+        let fields = values.fields(own.arguments).into_iter().map(|(_, value)| value);
+        let mut settled = values.ids(fields.filter(is_record));
+
+        let targets = Targets::new(self.texts(other.ids));
+        let may_be_place = |id: &usize| {
+            let is_new = |text: &str| text != own.name && !is_uuid(text) && targets.lacks(text);
+            !values.is_missing(*id) && values.text(*id).is_some_and(is_new)
         };
-        let locations =
-            values.content(arguments).parts.iter().filter(|it| is_location_name(it.name));
-        locations.filter(is_lone).map(|part| part.name.into()).collect()
+        let compared = self.by_name(values.content(other.arguments));
+        let is_compared = |name: &str| compared.get(name).is_some_and(|ids| !ids.is_empty());
+
+        let mut names = Vec::new();
+        for part in values.content(own.arguments).parts.iter().filter(|part| part.depth > 0) {
+            let (ids, is_text) = (&values.ids([part.value]) - &settled, values.text(part.value));
+            // An unnamed number is an amount, and an unnamed object only groups its fields.
+            let is_unnamed = is_position(part.name);
+            if is_unnamed && (is_text.is_none() || values.is_number(part.value))
+                || is_text.is_some() && is_compared(part.name)
+                || values.overlap(&ids, other.ids)
+            {
+                continue;
+            }
+            if may_locate_request(part.name) && ids.iter().any(may_be_place) {
+                names.push(part.name.into());
+            }
+            settled.extend(ids);
+        }
+        names
     }
 
     /// Returns the names of the request's lists of which the call gets only some items.
@@ -145,7 +169,7 @@ impl Comparison<'_, '_> {
                     "{call} and {step} get different values for {argument}, so {call} may undo the wrong thing"
                 ),
                 Doubt::Lone => format!(
-                    "Only one of {call} and {step} gets {argument}, so {call} may act in another place"
+                    "Only one of {call} and {step} gets {argument}, so {call} may not find what {step} has done"
                 ),
                 Doubt::Shortened => format!(
                     "{call} gets only some of the items that {step} gets in {argument}, so the others may stay applied"
@@ -155,14 +179,17 @@ impl Comparison<'_, '_> {
                 .about([&*self.declared.name, &name])
         };
 
-        let mut locations = self.lone_locations(self.arguments, &request.ids(self.values));
+        let (sent, kept) = (&request.ids(self.values), &self.given.ids);
+        let forward = Call { name: request.step, arguments: request.arguments, ids: sent };
+        let backward = Call { name: &self.declared.name, arguments: self.arguments, ids: kept };
+        let mut lone = self.lone_arguments(&backward, &forward);
         // The step's result may say where the request is kept.
         if !self.has_result(request) {
-            locations.extend(self.lone_locations(request.arguments, &self.given.ids));
+            lone.extend(self.lone_arguments(&forward, &backward));
         }
         // One name has one acceptance, and so one caution, of which the later ones here say more.
         let mut doubts = BTreeMap::new();
-        doubts.extend(locations.into_iter().map(|name| (name, Doubt::Lone)));
+        doubts.extend(lone.into_iter().map(|name| (name, Doubt::Lone)));
         doubts
             .extend(self.shortened_lists(request).into_iter().map(|name| (name, Doubt::Shortened)));
         doubts.extend(self.other_places(request).into_iter().map(|name| (name, Doubt::Other)));

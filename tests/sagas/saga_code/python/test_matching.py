@@ -117,7 +117,8 @@ class Matching(unittest.TestCase):
             "warehouse='east'": {"": "other-value", "'east'": "pass", "url='/east/7'": "pass"},
             "": {"warehouse='east'": "other-value", "warehouse=None": "pass"},
             "warehouse={'id': 'east'}": {"warehouse='west'": "other-value", "warehouse='east'": "pass"},
-            "sku='a'": {"": "pass"},
+            "city='Oslo'": {"": "other-value", "'Oslo'": "pass"},
+            "amount=5, gift=True": {"": "pass"},
             "seats=['a', 'b']": {
                 "seats=['a']": "other-value", "seats=[]": "other-value", "seat='b'": "other-value",
                 "seats=['b', 'a']": "pass", "": "pass",
