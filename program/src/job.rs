@@ -125,7 +125,7 @@ impl Job {
         let work = match request {
             Request::Run { link, participants } => run(session, link.as_deref(), *participants),
             Request::Check { participants, query } => {
-                let scenario = Draft::of_program(session.program(), *participants).build();
+                let scenario = session.draft(*participants).build();
                 let settings = SearchSettings::parse(query).map_err(sentence)?;
                 JobBuilder::new(scenario.map_err(sentence)?, settings)
                     .all_votes()
@@ -258,7 +258,7 @@ impl Job {
 }
 
 fn run(session: &Session, link: Option<&str>, participants: u8) -> Result<Work, Error> {
-    let plain = |participants| Draft::of_program(session.program(), participants);
+    let plain = |participants| session.draft(participants);
     let given = link.map(Link::parse).transpose().map_err(sentence)?;
     let carried = given.and_then(|link| carried(&link.scenario, plain(1)));
     let scenario = carried.map_or_else(|| plain(participants).build(), Ok).map_err(sentence)?;

@@ -9,9 +9,12 @@ mod table;
 
 use std::sync::Arc;
 
-use coordinator_engine::program::{
-    Program, ProgramSource,
-    wire::{self, Replies},
+use coordinator_engine::{
+    program::{
+        Program, ProgramSource,
+        wire::{self, Replies},
+    },
+    scenario::{Audience, Draft},
 };
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -61,6 +64,8 @@ pub struct Session {
     greeting: String,
     /// The caveat about a clock in the source, even if recordings omit that source.
     pub(crate) clock_caveat: Option<String>,
+    /// The front end for which the results of this program are described.
+    pub audience: Audience,
 }
 
 impl Session {
@@ -97,12 +102,23 @@ impl Session {
         let program = Program::connected(&greeting, table.clone())
             .map_err(|why| Error(format!("The program's declarations are invalid. {why}")))?;
         table.lock().repeats.is_declared = program.ignores_repeats();
-        Ok(Self { table, program, greeting: without_source, clock_caveat })
+        Ok(Self {
+            table,
+            program,
+            greeting: without_source,
+            clock_caveat,
+            audience: Audience::default(),
+        })
     }
 
     /// Returns the program, for use in scenarios.
     pub const fn program(&self) -> &Program {
         &self.program
+    }
+
+    /// Returns a run of the program without faults.
+    pub(crate) fn draft(&self, participants: u8) -> Draft {
+        Draft::of_program(&self.program, participants).addressed_to(self.audience)
     }
 
     /// Returns the source of the program's replies.

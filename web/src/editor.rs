@@ -10,7 +10,6 @@ pub(crate) mod frame;
 mod header;
 pub(crate) mod intake;
 pub(crate) mod languages;
-pub(crate) mod names;
 pub(crate) mod part;
 pub(crate) mod problems;
 pub(crate) mod python;

@@ -93,7 +93,7 @@ fn grade(
                 }
                 other => other?,
             };
-            add_baseline(&mut report, other);
+            report.add_baseline(other, "the second program");
         }
 
         base.apply(report.outcome.checks.iter_mut().flat_map(|check| &mut check.link));
@@ -114,25 +114,6 @@ fn grade(
         let text = if args.json { verdict::json(verdict, &graded) } else { printed };
         Ok(Answer { text, note: None, status: verdict.status() })
     })
-}
-
-/// Adds the results of the second program, which the task compares with the first.
-fn add_baseline(report: &mut TaskReport, baseline: TaskReport) {
-    report.outcome.passed &= baseline.outcome.passed;
-    for (check, other) in report.outcome.checks.iter_mut().zip(baseline.outcome.checks) {
-        if other.baseline {
-            *check = other;
-        }
-    }
-
-    let of_baseline = |text: String| format!("In the second program: {text}");
-    if report.error.is_none() {
-        report.error = baseline.error.map(of_baseline);
-    }
-    report.caveats.extend(baseline.caveats.into_iter().map(of_baseline));
-    if report.verdict() == CheckVerdict::Fail {
-        report.caveats.clear();
-    }
 }
 
 /// Writes the web page if there is to be one, and returns the lines that say what to open.

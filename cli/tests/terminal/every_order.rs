@@ -147,7 +147,7 @@ fn the_full_check_exposes_each_mistake() {
             Draft { interventions: vec![], environment: Environment::default(), ..example.draft() };
         let report = check(&calm.build().unwrap().to_json(), "").exits(1).json();
         let run = say(&["run", report["link"].as_str().unwrap(), "--json"]);
-        assert_eq!(run.property(mistake.breaks)["ruling"], "violated", "{}", mistake.id);
+        assert_eq!(run.property(mistake.breaks.code())["ruling"], "violated", "{}", mistake.id);
         exposed += 1;
     }
     assert!(exposed > 25, "{exposed}");

@@ -26,6 +26,7 @@ mod finishing_size;
 pub mod full_check;
 mod goal;
 mod level_matrix;
+mod minimise;
 mod monotonic;
 mod never_committing;
 mod one_shard;

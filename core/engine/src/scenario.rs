@@ -1,6 +1,7 @@
 //! The validated inputs of a run. A [`Scenario`] determines a run completely: its trace, diagrams,
 //! counters and verdicts are all derived by replay.
 
+mod audience;
 mod bounds;
 mod capabilities;
 mod convert;
@@ -35,6 +36,7 @@ use crate::{
     program::{Program, StoredWorkload},
     registry::ProtocolId,
 };
+pub use audience::{Audience, Incidental};
 pub use capabilities::Capabilities;
 pub(crate) use convert::Named;
 pub use convert::{LeftOut, NoPlace};
@@ -84,6 +86,8 @@ pub struct Draft {
     pub interventions: Vec<Intervention>,
     /// The author's title and notes.
     pub notes: Notes,
+    /// The front end for which the run is described.
+    pub audience: Incidental<Audience>,
 }
 
 /// A fault or scheduling choice injected into a run.
@@ -291,6 +295,7 @@ impl Draft {
             seed: 1,
             interventions: vec![],
             notes: Notes::default(),
+            audience: Incidental::default(),
         }
     }
 
@@ -306,7 +311,9 @@ impl Draft {
         // `build` rejects larger numbers of participants.
         let participants = u8::try_from(self.votes.len()).unwrap_or(u8::MAX);
         let setup = self.protocol.setup(&self.options, participants, &self.script);
-        self.with_program(setup)
+        let mut setup = self.with_program(setup);
+        setup.set_shop(self.audience.0 == Audience::Page);
+        setup
     }
 
     /// Validates the draft and converts it to a scenario.

@@ -24,6 +24,7 @@
 mod assertion;
 mod builder;
 mod caveats;
+mod checked;
 mod client_copy;
 mod deadlock;
 mod grader;
@@ -39,7 +40,7 @@ use coordinator_engine::{
     explore::{
         AllowedAnomalies, Check, EarlyTimeouts, Exploration, FinishedSearch, FinishingSize,
         NeverCommitting, PlannedSearch, Query, QueryError, QueryResult, Scope, Witness,
-        full_check::FullCheck,
+        full_check::{Failure, FullCheck, Source},
     },
     program::{Program, Reached},
     scenario::Scenario,
@@ -49,6 +50,7 @@ use serde::{Deserialize, Serialize};
 use crate::report::{CaseReport, CheckReport, NoteKind, NoteReport, full_check};
 pub use builder::JobBuilder;
 pub use caveats::{Caveat, CaveatKind};
+pub use checked::{Checked, Figures, Remark, Verdict};
 pub use grader::{Grader, Requirement};
 pub use grades::{Grade, Mark, hint_applies};
 use script::ScriptSearches;
@@ -62,6 +64,8 @@ const SLICE: u32 = 100_000;
 /// If a single search shows the safety properties under synchronous timing, the job then searches a few thousand states under
 /// asynchronous timing. A violation there becomes one of the [notes](JobReport::notes) and a warning. Each anomaly
 /// that is found at an isolation level that allows it is only a note.
+///
+/// The runs that a job finds are minimised, so that every front end shows the same ones.
 ///
 /// A store's script is searched again without its writes with `if` after a pass, which gives the
 /// [caveats](JobReport::caveats), and on one shard after an anomaly on several. Whatever the result, a deadlock of
@@ -197,6 +201,7 @@ impl Job {
             self.progress = self.check.advance(states);
             self.peak = self.peak.max(self.progress.bytes);
             if self.check.is_finished() && self.has_notes {
+                self.check.minimise();
                 self.early_timeouts = EarlyTimeouts::after(&self.check);
                 self.follow_up();
             }
@@ -227,9 +232,12 @@ impl Job {
 
     /// Takes over the progress of the full check and, once it has finished, its result.
     fn follow_full_check(&mut self) {
-        let Some(full) = &self.full else { return };
+        let Some(full) = &mut self.full else { return };
         self.progress = full.progress();
         if full.is_finished() {
+            if let Some(Failure { query, run, source: Source::Search }) = &mut full.failure {
+                **run = run.minimised(query);
+            }
             // The searches that follow repeat a pass without its faults.
             self.check = full.as_check(&full.query);
             self.finishing = FinishingSize::after(full);
@@ -342,6 +350,12 @@ impl Job {
     /// Returns the smaller cases that have been answered so far, the smallest first.
     pub fn smaller_cases(&self) -> Vec<CaseReport> {
         CaseReport::all(&self.check)
+    }
+
+    /// Returns the number of [smaller cases](Self::smaller_cases), without minimising their runs.
+    pub fn smaller_case_count(&self) -> usize {
+        let cases = self.check.smaller_cases().iter();
+        cases.filter(|(_, result, _)| *result != QueryResult::Unfinished).count()
     }
 
     /// Returns the run that reaches the goal, once one has been found.

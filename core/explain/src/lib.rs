@@ -14,12 +14,14 @@ extern crate std;
 // - `story`, `batch`, `report`: the explanation of a run, statistics over random runs, and results as plain data
 // - `fault_sentences`, `rule_sheet`, `export`: faults that are written as sentences, rules in plain words, and files for other tools
 // - `job`: the full check or a single search, with its report
+// - `preset`: the questions "Is it safe?" and "Can it block?", which several jobs answer
 pub mod batch;
 pub mod compare;
 pub mod design;
 pub mod export;
 pub mod fault_sentences;
 pub mod job;
+pub mod preset;
 pub mod report;
 pub mod rule_sheet;
 pub mod story;

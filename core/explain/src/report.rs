@@ -2,6 +2,8 @@
 //! and the web worker. The field names are a stable interface: fields may be added, but not renamed
 //! or removed.
 
+mod advice;
+mod bound;
 mod bounds;
 mod check;
 mod comparison;
@@ -31,7 +33,7 @@ use coordinator_protocols::protocol::Decision;
 use serde::{Serialize, Serializer};
 use thiserror::Error;
 
-pub use bounds::BoundReport;
+pub use bound::BoundReport;
 pub use check::{CaseReport, CheckReport, PropertyReport, PropertyResult};
 pub use comparison::Comparison;
 pub use isolation::{IsolationReport, UnpromisedProperty};
@@ -372,6 +374,6 @@ pub fn ordering(scenario: &Scenario) -> Vec<String> {
 /// Returns a phrase for each intervention.
 pub fn interventions(scenario: &Scenario) -> Vec<String> {
     let setup = scenario.setup();
-    let sentence = |it| narrate::intervention(&setup, scenario.info(), it);
+    let sentence = |it| narrate::shown_intervention(&setup, scenario.info(), it);
     scenario.interventions.iter().map(sentence).collect()
 }

@@ -15,6 +15,11 @@ impl Setup {
         name.or_else(service).unwrap_or_else(|| self.name(id))
     }
 
+    /// Returns the display name of the process with this short name. Any other word stays.
+    pub fn display_name_of<'a>(&'a self, word: &'a str) -> &'a str {
+        self.named(word).map_or(word, |id| self.display_name(id))
+    }
+
     /// Returns the start of a display name, such as `Inv.`. It ends in a consonant, and tells
     /// Inventory from Invoicing.
     pub fn abbreviated_name(&self, id: ProcessId) -> &str {

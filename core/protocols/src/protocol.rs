@@ -8,7 +8,7 @@
 // The layers, in order. A module imports only from its own layer and earlier ones, which
 // `tests/tidy/module_layers.rs` checks. `self` stands for the items of this file.
 //
-// - `process`, `work`, `timer`, `phase`, `script`, `level`, `story`, `options`, `assumption`: plain values
+// - `process`, `work`, `timer`, `phase`, `script`, `level`, `story`, `options`, `assumption`, `property`: plain values
 // - `config`, `status`, `tally`: typed options, and what observers see of a process
 // - `cost`, `family`: published costs, and the properties to check
 // - `info`: the description of a protocol
@@ -32,6 +32,7 @@ mod options;
 mod phase;
 mod process;
 mod program;
+mod property;
 mod read_back;
 mod refusals;
 mod roles;
@@ -59,9 +60,7 @@ pub use family::{
     ANOMALIES, DESIGN_RULES, DURABLE, Ended, FamilyInfo, PropertyInfo, ProtocolFamily,
 };
 pub use hooks::{Hooks, Positions, Runnable};
-pub use info::{
-    CUSTOM, INTERRUPT_TIMEOUTS, ProtocolInfo, Variant, WORKFLOW, WorkOutcomeInfo, states,
-};
+pub use info::{CUSTOM, ProtocolInfo, Variant, WORKFLOW, WorkOutcomeInfo, states};
 pub use labels::{MessageInfo, RecordInfo};
 pub use level::Level;
 pub use options::{
@@ -70,6 +69,7 @@ pub use options::{
 pub use phase::{Phase, Purpose};
 pub use process::{Process, ProcessId, ProcessSet, Role};
 pub use program::{ProgramKind, ScriptValues, UserProgram};
+pub use property::PropertyId;
 pub use read_back::READ_BACK;
 pub use refusals::{MAX_REFUSALS, REFUSALS, RefusalsLeft};
 pub use roles::RoleMachine;
@@ -77,7 +77,7 @@ pub(crate) use roles::roles;
 pub use script::{Operation, Script, ScriptError, ScriptInfo, quoted, transaction_number};
 pub(crate) use setup::join_names;
 pub use setup::{Configured, Names, Setup};
-pub use status::{Decision, Fact, FactValue, Note, OutcomeStatus, Status};
+pub use status::{Decision, Fact, FactValue, Note, OutcomeStatus, StateMeaning, Status};
 pub use story::StoryRole;
 pub(crate) use story::reword;
 pub(crate) use timer::timers;

@@ -5,7 +5,7 @@ use std::error::Error;
 use coordinator_engine::{
     explore::QueryLimit,
     program::{Program, Reached},
-    scenario::{Draft, Link},
+    scenario::{Audience, Draft, Link},
 };
 use coordinator_explain::job::{Grader, Mark, Requirement};
 
@@ -25,8 +25,9 @@ impl StageSearch {
     ///
     /// # Errors
     /// If a check does not apply to this protocol.
-    pub fn new(program: &Program, checks: &[Check]) -> Result<Self, String> {
-        let requirements: Result<_, _> = checks.iter().map(|it| requirement(program, it)).collect();
+    pub fn new(program: &Program, checks: &[Check], audience: Audience) -> Result<Self, String> {
+        let requirements: Result<_, _> =
+            checks.iter().map(|it| requirement(program, it, audience)).collect();
         let grader = requirements.and_then(|requirements| Ok(Grader::new(requirements)?));
         grader.map(Self).map_err(|error| error.to_string())
     }
@@ -83,10 +84,16 @@ impl StageSearch {
     }
 }
 
-fn requirement(program: &Program, check: &Check) -> Result<Requirement, Box<dyn Error>> {
+fn requirement(
+    program: &Program,
+    check: &Check,
+    audience: Audience,
+) -> Result<Requirement, Box<dyn Error>> {
     let (mut requirement, mut queries) = (Requirement::default(), Vec::new());
     for size in check.sizes() {
-        let mut query = check.settings()?.of(Draft::of_program(program, *size).build()?);
+        let mut query = check
+            .settings()?
+            .of(Draft::of_program(program, *size).addressed_to(audience).build()?);
         query.settings.states = Some(MOST_STATES);
         requirement = requirement.search(query.clone(), check.finds);
         queries.push(query);

@@ -11,13 +11,13 @@ mod tests;
 
 use coordinator_engine::{event::Event, simulate::simulate, trace::Trace};
 use coordinator_explain::job::{Grade, Mark, hint_applies};
-use coordinator_protocols::protocol::Note;
+use coordinator_protocols::protocol::{Note, PropertyId};
 
 use crate::Hint;
 use reaction::Reaction;
 
 /// The property that a runtime error violates.
-const RUNS: &str = "RUNS";
+const RUNS: &str = PropertyId::Runs.code();
 
 /// Returns the first hint whose pattern matches the run of a failed check, or else the hints
 /// without a pattern. Later patterns often match only the consequences of the same mistake.

@@ -44,9 +44,9 @@ impl Searches {
                 for &size in &check.participants {
                     let draft = match ProtocolId::named("2pc") {
                         Some(built_in) if check.baseline && !is_baseline => {
-                            Draft::new(built_in, size)
+                            Draft::new(built_in, size).addressed_to(session.audience)
                         }
-                        _ => Draft::of_program(session.program(), size),
+                        _ => session.draft(size),
                     };
                     requirement = with_case(requirement, check, scenario(task, check, draft)?)?;
                 }

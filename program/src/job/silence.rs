@@ -46,7 +46,7 @@ pub(super) fn endless(trace: &Trace) -> Option<String> {
     let when = if repaired.is_some() { "After the last fault" } else { "Without any fault" };
     Some(format!(
         "{when}, {} keeps sending {name} to {}.",
-        trace.setup.name(from),
-        trace.setup.name(to)
+        trace.setup.display_name(from),
+        trace.setup.display_name(to)
     ))
 }

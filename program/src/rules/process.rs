@@ -2,6 +2,7 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
+use coordinator_engine::scenario::Incidental;
 use coordinator_protocols::protocol::Setup;
 use serde_json::{Value, json};
 
@@ -122,6 +123,8 @@ pub(super) struct Watched {
     pub(super) process: Process,
     /// `None` once the process is in a situation for which the specification has no rules.
     pub(super) monitor: Option<Monitor>,
+    /// The source of the names in the descriptions of breaches.
+    setup: Incidental<Arc<Setup>>,
 }
 
 impl Watched {
@@ -131,6 +134,7 @@ impl Watched {
             task,
             process: Process::default(),
             monitor: Some(Monitor::of(task, setup, name)?),
+            setup: Incidental(setup.clone().into()),
         })
     }
 
@@ -232,7 +236,8 @@ impl Watched {
             return Judgement::default();
         };
 
-        let mut reaction = Reaction::new(self.task, allowed, effects, (&before, &self.process));
+        let mut reaction =
+            Reaction::new(self.task, &self.setup.0, allowed, effects, (&before, &self.process));
         reaction.is_cycle =
             self.process.timers == timers && self.process.variables == before.variables;
         reaction.tolerate_repeated_records();

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use coordinator_protocols::protocol::Setup;
 use serde_json::{Value, json};
 
 use super::{
@@ -103,6 +104,7 @@ pub(super) struct Reaction<'a> {
     /// forever.
     pub(super) is_cycle: bool,
     task: u8,
+    setup: &'a Setup,
     rule: &'static str,
     /// The indices of the effects that get only a warning if a rule forbids them.
     harmless: Vec<usize>,
@@ -111,6 +113,7 @@ pub(super) struct Reaction<'a> {
 impl<'a> Reaction<'a> {
     pub(super) const fn new(
         task: u8,
+        setup: &'a Setup,
         input: &'a Input,
         effects: &'a [Value],
         (before, after): (&'a Process, &'a Process),
@@ -127,6 +130,7 @@ impl<'a> Reaction<'a> {
             is_specified: true,
             is_cycle: false,
             task,
+            setup,
             rule: "",
             harmless: Vec::new(),
         }
@@ -138,8 +142,19 @@ impl<'a> Reaction<'a> {
         input: &'b Input,
         effects: &'b [Value],
         processes: (&'b Process, &'b Process),
-    ) -> Reaction<'b> {
-        Reaction::new(self.task, input, effects, processes)
+    ) -> Reaction<'b>
+    where
+        'a: 'b,
+    {
+        Reaction::new(self.task, self.setup, input, effects, processes)
+    }
+
+    /// Returns the name by which a breach refers to a process.
+    pub(super) fn shown<'b>(&self, name: &'b str) -> &'b str
+    where
+        'a: 'b,
+    {
+        self.setup.display_name_of(name)
     }
 
     /// Selects the rule that the following assertions belong to.
@@ -296,7 +311,10 @@ impl<'a> Reaction<'a> {
         let sent =
             self.find(|it| it["dest"] == to && is_kind(it) && has_fields(&it["body"], fields));
         if sent.is_none() {
-            self.breaks(self.find(is_kind), format!("send {} to {to}", label(kind, fields)));
+            self.breaks(
+                self.find(is_kind),
+                format!("send {} to {}", label(kind, fields), self.shown(to)),
+            );
         }
         self.credit(sent)
     }
@@ -306,7 +324,8 @@ impl<'a> Reaction<'a> {
         to: impl IntoIterator<Item = Name>,
         kind: &str,
     ) -> &mut Self {
-        let missed: Vec<_> = to.into_iter().filter(|to| !self.has_sent(to, kind)).collect();
+        let missed: Vec<_> =
+            to.into_iter().filter(|to| !self.has_sent(to, kind)).map(|to| self.shown(to)).collect();
         let effect = self.find(|it| kind_of(&it["body"]) == kind);
         if missed.is_empty() {
             return self.credit(effect);
@@ -325,8 +344,9 @@ impl<'a> Reaction<'a> {
         missing: &BTreeSet<Name>,
         replied: &str,
     ) -> &mut Self {
+        let setup = self.setup;
         self.never_sends_because(kinds, || {
-            let names: Vec<_> = missing.iter().copied().collect();
+            let names: Vec<_> = missing.iter().map(|name| setup.display_name_of(name)).collect();
             let verb = if names.len() == 1 { "has" } else { "have" };
             format!(", because {} {verb} not {replied} yet", listed(&names, "and"))
         })
@@ -471,7 +491,7 @@ impl<'a> Reaction<'a> {
     pub(super) fn sends_only_to(&mut self, to: &str) -> &mut Self {
         match self.find(|effect| effect.get("dest").is_some_and(|dest| dest != to)) {
             None => self,
-            effect => self.breaks(effect, format!("reply only to {to}")),
+            effect => self.breaks(effect, format!("reply only to {}", self.shown(to))),
         }
     }
 

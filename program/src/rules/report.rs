@@ -1,6 +1,7 @@
 //! Describes a broken rule: its sentence, the handler, and what the handler did instead.
 
 use coordinator_engine::{program::ProgramSource, scenario::Link};
+use coordinator_protocols::protocol::Setup;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -69,6 +70,7 @@ pub struct BrokenRule {
 /// Describes the reactions of one process.
 struct Writer<'a> {
     name: &'a str,
+    setup: &'a Setup,
     code: &'a Code<'a>,
     source: Option<&'a ProgramSource>,
 }
@@ -104,7 +106,11 @@ impl Writer<'_> {
             return format!("timed out on `{timer}`{again}");
         }
         match (input["src"].as_str(), input["finished"].as_str()) {
-            (Some(from), _) => format!("received `{}` from {from}", self.received(&input["body"])),
+            (Some(from), _) => format!(
+                "received `{}` from {}",
+                self.received(&input["body"]),
+                self.setup.display_name_of(from)
+            ),
             (_, Some(work)) => format!(
                 "finished `{work}` with the outcome `{}`",
                 input["outcome"].as_str().unwrap_or_default()
@@ -114,15 +120,18 @@ impl Writer<'_> {
     }
 
     /// Describes an effect. `group` has the same message to each of its receivers.
-    fn effect(effect: &Value, group: &[Value]) -> Option<String> {
+    fn effect(&self, effect: &Value, group: &[Value]) -> Option<String> {
         if let Some(record) = record_of(effect) {
             let verb = if effect.get("force").is_some() { "forced" } else { "appended" };
             return Some(format!("{verb} `{}`", label(kind_of(record), record)));
         }
 
         if effect.get("dest").is_some() {
-            let recipients: Vec<_> =
-                group.iter().filter_map(|effect| effect["dest"].as_str()).collect();
+            let recipients: Vec<_> = group
+                .iter()
+                .filter_map(|effect| effect["dest"].as_str())
+                .map(|to| self.setup.display_name_of(to))
+                .collect();
             let to = listed(&recipients, "and");
             return Some(format!(
                 "sent {} to {to}",
@@ -149,7 +158,7 @@ impl Writer<'_> {
         };
         for group in effects_of(reply).chunk_by(is_broadcast) {
             let effect = &group[0];
-            let Some(text) = Self::effect(effect, group) else { continue };
+            let Some(text) = self.effect(effect, group) else { continue };
             let helper = self.function(effect).filter(|function| Some(*function) != handler);
             effects.push(match (line_of(effect), helper) {
                 (Some(line), Some(helper)) if with_lines => {
@@ -248,7 +257,8 @@ impl Finding {
     pub(crate) fn report(&self, session: &Session, link: Option<&Link>) -> Option<BrokenRule> {
         let source = self.scenario.program.as_ref().and_then(|program| program.source());
         let code = Code::new(source, self.task);
-        let writer = Writer { name: &self.name, code: &code, source };
+        let setup = &self.scenario.setup();
+        let writer = Writer { name: setup.display_name_of(&self.name), setup, code: &code, source };
         let (last, earlier) = self.history.split_last()?;
         let restart = self.lossy_restart();
         let timeout = self.stray_timeout(session);

@@ -14,7 +14,7 @@ use coordinator_explain::{
     job::{Grade, Mark},
     story::Explanation,
 };
-use coordinator_protocols::protocol::{FactValue, Note};
+use coordinator_protocols::protocol::{FactValue, Note, PropertyId};
 use serde_json::{Value, json};
 
 use super::{
@@ -294,7 +294,7 @@ pub(crate) fn rule_of_error(
 
     let (check, grade) =
         task.checks.iter().zip(grades).find(|(_, grade)| grade.mark == Mark::Failed)?;
-    if grade.because != "RUNS" || check.baseline {
+    if grade.because != PropertyId::Runs.code() || check.baseline {
         return None;
     }
 

@@ -230,7 +230,7 @@ impl Visit for Reference<'_> {
             model.is_ok_and(|model| broken.iter().any(|state| model.reaches_goal(state)))
         };
         let properties = query.scenario.info().family.info().properties.iter();
-        let violations = properties.map(|it| Goal::of_property(it.id)).filter(is_violated);
+        let violations = properties.map(|it| Goal::of_property(it.id.code())).filter(is_violated);
         let goals = sample(combinations.into_iter().collect(), random);
 
         let source =

@@ -6,7 +6,7 @@ use coordinator_engine::{
     explore::{Goal, Grain, Timing},
     fault::BUDGET_KINDS,
     program::Program,
-    scenario::Draft,
+    scenario::{Audience, Draft},
 };
 use coordinator_lab::TEMPLATES;
 use coordinator_learn::{
@@ -46,7 +46,7 @@ fn wrong(right: &Program, answer: &WrongAnswer) -> Result<Program, String> {
 
 /// Returns the program's failure, or `None` if it passes.
 pub(crate) fn failure(program: &Program, checks: &[Check]) -> Result<Option<Failure>, String> {
-    Ok(StageSearch::new(program, checks)?.finish()?.err())
+    Ok(StageSearch::new(program, checks, Audience::Terminal)?.finish()?.err())
 }
 
 /// Returns the checks of a stage with two participants only. Three would slow down every build of

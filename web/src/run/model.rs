@@ -2,9 +2,9 @@
 //! browser.
 
 pub mod at_cursor;
+pub(crate) mod authored;
 pub(crate) mod branches;
 pub(crate) mod caption;
-pub(crate) mod check_names;
 pub(crate) mod commit_cost;
 pub(crate) mod cost_curves;
 pub(crate) mod early_copy;

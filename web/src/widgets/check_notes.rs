@@ -38,7 +38,7 @@ pub(crate) fn check_notes(notes: &[NoteReport], runs: &Counterexamples) -> Html 
 /// Renders the notes of a result, without repeating the caveat in its headline.
 pub(crate) fn notes_below_headline(checked: &Checked, runs: &Counterexamples) -> Html {
     let is_new =
-        |note: &&NoteReport| note.link.is_some() || Some(*note) != checked.deciding_caveat();
+        |note: &&NoteReport| note.link.is_some() || Some(*note) != checked.deciding_caveat.as_ref();
     check_notes(&checked.notes.iter().filter(is_new).cloned().collect::<Vec<_>>(), runs)
 }
 

@@ -1,7 +1,6 @@
 //! Answers short requests immediately and runs searches in time slices.
 
 mod check;
-mod minimise;
 mod programs;
 mod work;
 
@@ -171,7 +170,7 @@ impl JobQueue {
         let until = now() + TURN_MS;
 
         loop {
-            let done = job.work.advance(&mut job.figures, &|| now() - job.begun);
+            let done = job.work.advance(&mut job.figures, &|| whole_ms(now() - job.begun));
             if done.is_none() && now() < until {
                 continue;
             }
@@ -208,7 +207,7 @@ impl Work for CellWork {
     fn advance(
         &mut self,
         figures: &mut Figures,
-        age: &dyn Fn() -> f64,
+        age: &dyn Fn() -> u64,
     ) -> Option<Reply<request::Cell>> {
         let before = self.search.cell().states;
         match self.search.advance(SLICE) {
@@ -232,7 +231,7 @@ impl Work for CellWork {
 impl Work for BatchWork {
     type Request = request::Batch;
 
-    fn advance(&mut self, _: &mut Figures, _: &dyn Fn() -> f64) -> Option<Reply<request::Batch>> {
+    fn advance(&mut self, _: &mut Figures, _: &dyn Fn() -> u64) -> Option<Reply<request::Batch>> {
         if let Some(seed) = self.seeds.next() {
             self.statistics.merge(self.batch.statistics(seed..seed + 1));
         }
@@ -256,9 +255,14 @@ pub(crate) fn at_once<R: Request>(
     Reply::<R>::from(answer(request)).encode()
 }
 
-/// Returns the scenario in a link, or the error message for the page.
+/// Returns the scenario in a link, addressed to the page, or the error message for the page.
 pub(crate) fn parse_scenario(link: &str) -> Result<Scenario, String> {
-    Link::parse(link).map(|link| link.scenario).map_err(|error| error.to_string())
+    Link::parse(link).map(|link| link.scenario.for_page()).map_err(|error| error.to_string())
+}
+
+#[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "the cast saturates")]
+pub(crate) const fn whole_ms(duration: f64) -> u64 {
+    duration as u64
 }
 
 fn limits(memory: u32) -> Limits {

@@ -172,7 +172,7 @@ impl Work for SagaCheck {
     fn advance(
         &mut self,
         figures: &mut Figures,
-        _: &dyn Fn() -> f64,
+        _: &dyn Fn() -> u64,
     ) -> Option<Reply<request::Saga>> {
         if let (Some(mut review), Origin::Source(source)) = (self.unfixed.take(), &self.origin) {
             suggest_fixes(source, &self.saved, self.settings, &mut review);

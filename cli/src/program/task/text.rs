@@ -6,6 +6,7 @@ use std::fmt::Write;
 use coordinator_engine::scenario::Link;
 use coordinator_explain::story::{Ending, Explanation};
 use coordinator_program::{BrokenRule, CheckOutcome, CheckResult, Hint, Task};
+use coordinator_protocols::protocol::PropertyId;
 
 use super::{Graded, checklist::Checklist, failed_check};
 use crate::{
@@ -89,7 +90,8 @@ impl Text<'_> {
             // The explanation of a check refers to its own run, which may have been left out.
             let is_shown =
                 unmet != failed || failed.link.is_none() || link == failed.link.as_deref();
-            let is_repeat = self.has_slip() && unmet.because.as_deref() == Some("RUNS");
+            let is_repeat =
+                self.has_slip() && unmet.because.as_deref() == Some(PropertyId::Runs.code());
             let why = if is_shown && !is_repeat { unmet.why.clone() } else { None };
             text += &check(&CheckOutcome { why, ..unmet.clone() });
         }

@@ -3,7 +3,7 @@
 use alloc::{format, string::String, vec::Vec};
 use core::cell::LazyCell;
 
-use coordinator_protocols::protocol::{Decision, Note, ProcessId, Setup};
+use coordinator_protocols::protocol::{Decision, Note, ProcessId, PropertyId, Setup};
 use coordinator_workflow::{TaskId, TaskSet, Workflow};
 
 use super::verdict::{AtomicCommitReason, Monitor, Reason, SagaReason, Verdict};
@@ -14,8 +14,8 @@ use crate::{event::Event, program::SetupExt, trace::Trace};
 pub struct Consequence {
     /// The affected process.
     pub process: ProcessId,
-    /// The id of the violated property, such as `S2`.
-    pub property: &'static str,
+    /// The violated property.
+    pub property: PropertyId,
     /// A short description, such as `charged twice`.
     pub text: String,
 }
@@ -43,10 +43,10 @@ pub fn at(trace: &Trace, cursor: u32, verdict: &Verdict) -> Vec<Consequence> {
                 | Reason::Anomaly(_)
                 | Reason::Stated(..) => return None,
             };
-            Some(Consequence { process, property: property.id, text })
+            Some(Consequence { process, property: property.key, text })
         });
         // Most saga violations also break S1, which says the least about the cause.
-        found.min_by_key(|consequence| consequence.property == "S1")
+        found.min_by_key(|consequence| consequence.property == PropertyId::AllOrNone)
     };
 
     trace.setup.ids().filter_map(of_process).collect()

@@ -33,7 +33,11 @@ pub fn details(trace: &Trace, cursor: u32) -> Vec<String> {
     let since: Vec<String> = blocked
         .into_iter()
         .filter_map(|id| {
-            Some(format!("{} since step {}", setup.name(id), in_doubt_since(trace, id, cursor)?))
+            Some(format!(
+                "{} since step {}",
+                setup.display_name(id),
+                in_doubt_since(trace, id, cursor)?
+            ))
         })
         .collect();
     let mut sentences = vec![format!("In doubt: {}.", since.join(", "))];
@@ -42,7 +46,7 @@ pub fn details(trace: &Trace, cursor: u32) -> Vec<String> {
         blocked.into_iter().filter(|id| now.processes[id.index()].status.locks).collect();
     if !locked.is_empty() {
         let verb = if locked.len() == 1 { "holds its locks" } else { "hold their locks" };
-        sentences.push(format!("{} {verb}.", setup.names(locked)));
+        sentences.push(format!("{} {verb}.", setup.display_names(locked)));
     }
 
     let decided =
@@ -57,7 +61,7 @@ pub fn details(trace: &Trace, cursor: u32) -> Vec<String> {
     if !up.is_empty() {
         sentences.push(format!(
             "{} {} the outcome.",
-            setup.names(up),
+            setup.display_names(up),
             verb_for(up, "knows", "know")
         ));
     }
@@ -67,7 +71,7 @@ pub fn details(trace: &Trace, cursor: u32) -> Vec<String> {
             "is down, with the outcome in its log",
             "are down, with the outcome in their logs",
         );
-        sentences.push(format!("{} {verb}.", setup.names(down)));
+        sentences.push(format!("{} {verb}.", setup.display_names(down)));
     }
     if up.is_empty() && down.is_empty() {
         sentences.push("No process knows the outcome, and no log records it.".into());

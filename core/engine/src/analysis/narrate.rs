@@ -24,7 +24,7 @@ use crate::{
     program::Program,
     scenario::{
         Intervention, LeftOut, NoPlace, Scenario,
-        phrases::{self, Names},
+        phrases::{self, Names, Spelling},
     },
     trace::{Cut, End, Refused, Trace},
 };
@@ -172,15 +172,7 @@ fn environment_sentence(trace: &Trace, event: &Event) -> Option<String> {
         Event::Fault { process: _, fault } => {
             // Message faults have their own events, so they never reach this arm.
             let fault = fault.try_map_message(|_| Err(())).ok()?;
-            // The phrase is that of a scenario file, so it takes its names from the setup.
-            let mut shown = trace.setup.clone();
-            if trace.setup.is_shop() {
-                for id in trace.setup.ids() {
-                    shown.processes[id.index()].name = name(&id).to_string().into();
-                }
-            }
-
-            let phrase = self::fault(&shown, trace.scenario.info(), &fault);
+            let phrase = self::fault(&trace.setup, trace.scenario.info(), &fault);
             // A process name is not capitalized, even at the start of a sentence.
             let subject = phrase.split(' ').next().and_then(|word| trace.setup.named(word));
             if subject.is_some() { phrase + "." } else { capitalized(&phrase) + "." }
@@ -243,16 +235,32 @@ fn message_phrase(trace: &Trace, message: MessageId) -> String {
     format!("{} from {from} to {to}", trace.setup.message_noun(&view.name))
 }
 
-/// Describes the trigger and the fault of an intervention as a phrase.
+/// Returns an intervention as a line of a scenario file, which has short names.
 pub fn intervention(setup: &Setup, info: &ProtocolInfo, intervention: &Intervention) -> String {
-    let names = Names { setup, info };
-    let Intervention { trigger, fault } = intervention;
-    format!("{}: {}", phrases::trigger(trigger, names), phrases::fault(fault, names))
+    spelled(Names { setup, info }, intervention, Spelling::Stored)
 }
 
-/// Describes a fault as a phrase, such as `crash p1`.
+/// Like [`intervention`], with the names of the shop if the run shows those.
+pub fn shown_intervention(
+    setup: &Setup,
+    info: &ProtocolInfo,
+    intervention: &Intervention,
+) -> String {
+    spelled(Names { setup, info }, intervention, Spelling::Shown)
+}
+
+fn spelled(
+    names: Names<'_>,
+    Intervention { trigger, fault }: &Intervention,
+    how: Spelling,
+) -> String {
+    format!("{}: {}", phrases::trigger(trigger, names, how), phrases::fault(fault, names, how))
+}
+
+/// Describes a fault as a phrase, such as `crash p1`, with the names of the shop if the run shows
+/// those.
 pub fn fault(setup: &Setup, info: &ProtocolInfo, fault: &Fault) -> String {
-    phrases::fault(fault, Names { setup, info })
+    phrases::fault(fault, Names { setup, info }, Spelling::Shown)
 }
 
 /// Returns the label of a cut, such as `cut C | p1 p2`. A one-way cut has an arrow.
@@ -314,11 +322,14 @@ fn do_not_happen(which: &str, count: usize) -> String {
 
 /// Counts and explains the interventions that had no effect, or returns `None` if there are none.
 pub fn without_effect(trace: &Trace) -> Option<String> {
+    without_effect_named(trace, |it| fault(&trace.setup, trace.scenario.info(), it))
+}
+
+/// Like [`without_effect`], with the caller's name for each fault.
+pub fn without_effect_named(trace: &Trace, name: impl Fn(&Fault) -> String) -> Option<String> {
     let named = trace.refused.iter().zip(refused_of(trace)).take(MOST_NAMED);
-    let which = named.map(|(refused, it)| {
-        let what = fault(&trace.setup, trace.scenario.info(), &it.fault);
-        format!("{what} ({})", refused.why.words(&trace.setup))
-    });
+    let which = named
+        .map(|(refused, it)| format!("{} ({})", name(&it.fault), refused.why.words(&trace.setup)));
 
     let count = trace.refused.len();
     let which = listed(&which.collect::<Vec<_>>(), count);
@@ -353,7 +364,7 @@ pub fn left_out(before: &Scenario, after: &Scenario, left_out: &[LeftOut]) -> Op
 pub fn no_place(before: &Setup, info: &ProtocolInfo, why: &NoPlace) -> String {
     match why {
         NoPlace::Process(process) => {
-            format!("{} has no process {}", info.name, before.name(*process))
+            format!("{} has no process {}", info.name, before.display_name(*process))
         }
         NoPlace::Timer => format!("{} uses different timers", info.name),
         NoPlace::Senseless(why) => why.clone(),

@@ -24,7 +24,7 @@ mod workflow;
 use alloc::{borrow::Cow, format, string::String, vec::Vec};
 
 use coordinator_protocols::protocol::{
-    Decision, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily,
+    Decision, OutcomeStatus, ProcessId, ProcessSet, PropertyId, ProtocolFamily,
 };
 use serde::Serialize;
 
@@ -51,7 +51,7 @@ pub use transactions::{Anomaly, Conflict, Occurrence, Promise, TransactionReason
 /// not promise them.
 pub const ON_REQUEST: [&str; 5] = {
     let [dirty, lost, read, write] = Anomaly::ALL;
-    [dirty.id(), lost.id(), read.id(), write.id(), "SER"]
+    [dirty.id(), lost.id(), read.id(), write.id(), PropertyId::Serialisability.code()]
 };
 
 /// The status of every property at one point in a run.
@@ -74,7 +74,9 @@ pub struct Verdict {
 /// The ruling on one property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Property {
-    /// The id used in the literature, such as `AC1`.
+    /// The property, for code that treats each one differently.
+    pub key: PropertyId,
+    /// Its [code](PropertyId::code), such as `AC1`.
     pub id: &'static str,
     /// A short name.
     pub name: &'static str,
@@ -251,8 +253,8 @@ impl Verdict {
     }
 
     /// Returns the property with this id.
-    pub fn property(&self, id: &str) -> Option<&Property> {
-        self.properties.iter().find(|property| property.id == id)
+    pub fn property(&self, id: impl AsRef<str>) -> Option<&Property> {
+        self.properties.iter().find(|property| property.id == id.as_ref())
     }
 }
 

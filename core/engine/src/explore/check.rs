@@ -3,7 +3,7 @@
 use alloc::{boxed::Box, vec::Vec};
 
 use coordinator_checker::Progress;
-use coordinator_protocols::protocol::{PropertyInfo, ProtocolFamily};
+use coordinator_protocols::protocol::{PropertyId, PropertyInfo, ProtocolFamily};
 
 use super::{
     Claim, Exploration, Method, Query, QueryError, QueryLimit, QueryResult, Target, Witness,
@@ -151,7 +151,10 @@ impl Check {
         let target = query.target()?;
 
         let is_commit = query.scenario.info().family == ProtocolFamily::AtomicCommit;
-        if is_commit && query.budget.rivals == 0 && target == Target::Properties(["ISO"].into()) {
+        if is_commit
+            && query.budget.rivals == 0
+            && target == Target::Properties([PropertyId::Isolation.code()].into())
+        {
             return Err(QueryError::NoRival);
         }
 
@@ -216,10 +219,10 @@ impl Check {
     /// has found nothing, the scenario's own run if that reaches the goal.
     fn record(&mut self, result: QueryResult, unproved: PropertySet) -> QueryResult {
         for (bit, PropertyRow { info, finding, .. }) in self.properties.iter_mut().enumerate() {
-            let given = self.given_runs.iter().find(|run| run.property == Some(info.id));
+            let given = self.given_runs.iter().find(|run| run.property == Some(info.id.code()));
             *finding = match (&result, given) {
                 _ if *finding != Finding::Open => continue,
-                (QueryResult::Found(run), _) if run.property == Some(info.id) => {
+                (QueryResult::Found(run), _) if run.property == Some(info.id.code()) => {
                     Finding::Violated(run.clone())
                 }
                 (QueryResult::Found(_) | QueryResult::Unfinished, _) => continue,
@@ -250,7 +253,7 @@ impl Check {
             *finding == Finding::Open
                 && (self.target != Target::Safety || *kind == PropertyKind::Safety)
         });
-        let open: Vec<_> = open.map(|it| it.info.id).collect();
+        let open: Vec<_> = open.map(|it| it.info.id.code()).collect();
         if open.is_empty() || self.query.skip > 0 {
             return None;
         }
@@ -262,7 +265,7 @@ impl Check {
         let unproved = self.properties.iter().filter(|PropertyRow { kind, finding, .. }| {
             *kind == PropertyKind::Safety && matches!(finding, Finding::Inconclusive(_))
         });
-        unproved.map(|it| it.info.id).collect()
+        unproved.map(|it| it.info.id.code()).collect()
     }
 
     /// Returns the proof to attempt after the main search was too large. A safety search has
@@ -289,7 +292,7 @@ impl Check {
                 return;
             }
             let ids = self.unproved_safety();
-            let proved = self.properties.iter_mut().filter(|it| ids.contains(&it.info.id));
+            let proved = self.properties.iter_mut().filter(|it| ids.contains(&it.info.id.code()));
             proved.for_each(|it| it.finding = Finding::Open);
         }
 
@@ -298,7 +301,7 @@ impl Check {
                 .properties
                 .iter()
                 .filter(|it| it.kind == PropertyKind::Safety && it.finding == Finding::Open);
-            self.proof = Some((claim, proved.map(|it| it.info.id).collect()));
+            self.proof = Some((claim, proved.map(|it| it.info.id.code()).collect()));
         }
 
         let is_found = matches!(answer, QueryResult::Found(_));

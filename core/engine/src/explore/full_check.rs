@@ -269,7 +269,8 @@ impl FullCheck {
         }
 
         let is_smaller = failure.query.scenario.votes.len() < self.query.scenario.votes.len();
-        let may_lack_a_process = row == plan::SMALL_CASE || failure.run.property == Some(RUNS.id);
+        let may_lack_a_process =
+            row == plan::SMALL_CASE || failure.run.property == Some(RUNS.id.code());
         if is_smaller && may_lack_a_process && row.size == Size::One {
             // A store may name its second shard.
             let given = self.searches([Row { size: Size::Given, ..row }]);

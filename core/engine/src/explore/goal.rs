@@ -5,7 +5,7 @@ mod condition;
 use alloc::{boxed::Box, format, string::String, vec::Vec};
 use core::fmt;
 
-use coordinator_protocols::protocol::{Decision, ProtocolFamily, ProtocolInfo, Setup};
+use coordinator_protocols::protocol::{Decision, PropertyId, ProtocolFamily, ProtocolInfo, Setup};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::{
@@ -144,6 +144,14 @@ impl Goal {
         word.trim().eq_ignore_ascii_case("violated").then(|| id.trim())
     }
 
+    /// Returns whether the goal is an expression in which the user has typed a short name that the
+    /// run shows differently.
+    pub fn has_short_names(&self, setup: &Setup) -> bool {
+        let Self::Expression(text) = self else { return false };
+        let mut words = text.split(|it: char| !it.is_alphanumeric() && !matches!(it, '-' | '_'));
+        words.any(|word| setup.display_name_of(word) != word)
+    }
+
     /// Returns the anomaly that the goal asks for, if it asks for nothing else.
     pub fn anomaly(&self) -> Option<Anomaly> {
         Anomaly::named(self.violated_id()?)
@@ -210,7 +218,9 @@ impl Goal {
                 return format!("a process in state {state}");
             }
             Self::Expression(_) if let Some(anomaly) = self.anomaly() => anomaly.phrase(),
-            Self::Expression(_) if self.violated_id() == Some("SER") => {
+            Self::Expression(_)
+                if self.violated_id() == Some(PropertyId::Serialisability.code()) =>
+            {
                 "a run that is not serialisable"
             }
             Self::Expression(text) => return format!("a state in which {text}"),
@@ -278,10 +288,10 @@ impl Target {
     }
 
     /// Returns whether a violation of this property counts.
-    pub(super) fn covers(&self, id: &str) -> bool {
+    pub(super) fn covers(&self, id: PropertyId) -> bool {
         match self {
-            Self::Properties(ids) => ids.contains(&id),
-            Self::Undecided => id == "AC5",
+            Self::Properties(ids) => ids.contains(&id.code()),
+            Self::Undecided => id == PropertyId::Termination,
             _ => true,
         }
     }

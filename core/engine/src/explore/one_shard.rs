@@ -3,7 +3,7 @@
 use alloc::boxed::Box;
 
 use coordinator_checker::Progress;
-use coordinator_protocols::protocol::{Level, WorkOutcome};
+use coordinator_protocols::protocol::{Level, PropertyId, WorkOutcome};
 
 use super::{
     Check, Exploration, Query, QueryResult, Witness, early_timeouts::has_early_timeout,
@@ -30,7 +30,9 @@ impl OneShardSearch {
     /// with several shards. There is none if a replay already shows that one shard is enough.
     pub fn after(check: &Check) -> Option<Self> {
         let QueryResult::Found(run) = &check.result else { return None };
-        let is_anomaly = run.property.is_some_and(|id| id == "SER" || Anomaly::named(id).is_some());
+        let is_anomaly = run.property.is_some_and(|id| {
+            id == PropertyId::Serialisability.code() || Anomaly::named(id).is_some()
+        });
         let scenario = &check.query.scenario;
         if !is_anomaly
             || (check.is_replayed && has_failure(run))

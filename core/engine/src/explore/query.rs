@@ -8,7 +8,7 @@ use core::{
 
 use coordinator_checker::Limits;
 use coordinator_protocols::protocol::{
-    ProcessId, ProtocolFamily, ProtocolInfo, RefusalsLeft, Setup, Work, WorkOutcome,
+    ProcessId, PropertyId, ProtocolFamily, ProtocolInfo, RefusalsLeft, Setup, Work, WorkOutcome,
 };
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
@@ -329,10 +329,11 @@ impl Query {
     /// Returns the target that adds `SER` to the properties that the goal covers at a weak level.
     fn with_serialisability(&self) -> Target {
         let has_liveness = self.goal == Goal::Violated && !self.budget.unbounded;
-        let monitor = Monitor::new(self.scenario.info(), &self.scenario.setup()).asking(&["SER"]);
+        let monitor = Monitor::new(self.scenario.info(), &self.scenario.setup())
+            .asking(&[PropertyId::Serialisability.code()]);
         let mut properties = monitor.properties();
         properties.retain(|(_, kind)| has_liveness || *kind == PropertyKind::Safety);
-        Target::Properties(properties.iter().map(|(info, _)| info.id).collect())
+        Target::Properties(properties.iter().map(|(info, _)| info.id.code()).collect())
     }
 
     fn expression(&self, text: &str) -> core::result::Result<Target, QueryError> {

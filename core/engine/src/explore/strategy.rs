@@ -132,7 +132,7 @@ impl Strategy {
         let includes_runs = target.is_about_properties() && target.covers(RUNS.id);
         let runs = if query.scenario.protocol.is_custom() && !includes_runs {
             let query = query.clone().with_goal(Goal::Safety).with_skip(0);
-            Some(Box::new(Self::new(&query, Target::Properties([RUNS.id].into()))?))
+            Some(Box::new(Self::new(&query, Target::Properties([RUNS.id.code()].into()))?))
         } else {
             None
         };

@@ -68,7 +68,7 @@ impl Witness {
             Target::Decided(decision) => {
                 let who = deciders(&verdict, *decision);
                 let word = decision.name();
-                (None, format!("{} decided {word}.", trace.setup.names(who)), who)
+                (None, format!("{} decided {word}.", trace.setup.display_names(who)), who)
             }
             Target::Reached(condition) => {
                 cursor = (0..=trace.len()).find(|cursor| {

@@ -227,7 +227,7 @@ fn endings(queries: &[Query]) -> Vec<Vec<Query>> {
     let Some(Query { scenario, .. }) = queries.first() else { return Vec::new() };
     let properties = Monitor::new(scenario.info(), &scenario.setup()).properties();
     let liveness = properties.iter().rev().filter(|(_, kind)| *kind != PropertyKind::Safety);
-    liveness.map(|(it, _)| with_goal(queries, &Goal::of_property(it.id))).collect()
+    liveness.map(|(it, _)| with_goal(queries, &Goal::of_property(it.id.code()))).collect()
 }
 
 fn with_goal(queries: &[Query], goal: &Goal) -> Vec<Query> {

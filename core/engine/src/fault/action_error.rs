@@ -107,11 +107,12 @@ impl ActionError {
     pub fn words(self, setup: &Setup) -> String {
         match (self, self.subject()) {
             (Self::NotSent(message), _) => {
-                let (from, to) = (setup.name(message.from), setup.name(message.to));
+                let (from, to) = (setup.display_name(message.from), setup.display_name(message.to));
                 let what = message.label.as_ref().map_or("message", Label::as_str);
+                let what = setup.message_label(what);
                 format!("{what} {} from {from} to {to} has not been sent yet", message.nth)
             }
-            (_, Some(process)) => format!("{} {self}", setup.name(process)),
+            (_, Some(process)) => format!("{} {self}", setup.display_name(process)),
             (_, None) => self.to_string(),
         }
     }

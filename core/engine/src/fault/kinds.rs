@@ -379,6 +379,18 @@ impl Budget {
 /// Formats the non-zero counts, if any: `at most 1 crash, at most 2 lost messages`.
 impl core::fmt::Display for Budget {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
+        self.write(f, "at most ")
+    }
+}
+
+impl Budget {
+    /// Lists the faults as in `1 crash, 2 lost messages`.
+    pub fn counts(&self) -> alloc::string::String {
+        alloc::format!("{}", core::fmt::from_fn(|f| self.write(f, "")))
+    }
+
+    /// Lists the faults, with a qualifier before each count.
+    fn write(&self, f: &mut core::fmt::Formatter<'_>, qualifier: &str) -> core::fmt::Result {
         if self.unbounded {
             f.write_str("any number of ")?;
             let counts = self.with_counts();
@@ -394,7 +406,7 @@ impl core::fmt::Display for Budget {
             let count = self.count(info.kind);
             if count > 0 {
                 let noun = if count == 1 { info.one } else { info.many };
-                write!(f, "{separator}at most {count} {noun}")?;
+                write!(f, "{separator}{qualifier}{count} {noun}")?;
                 separator = ", ";
             }
         }

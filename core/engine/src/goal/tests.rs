@@ -71,7 +71,7 @@ fn every_property_has_its_id_and_its_ruling() {
         let verdict = Verdict::at(&trace, trace.len());
         let ids: Vec<_> = verdict.properties.iter().map(|it| it.id).collect();
         let mut known: Vec<_> =
-            run.info().family.info().properties.iter().map(|it| it.id).collect();
+            run.info().family.info().properties.iter().map(|it| it.id.code()).collect();
         if run.program.is_some() {
             known = ["S1", "S2", "S5"].into();
             assert!(Expression::parse("violated(S3)", &run).is_err(), "a workflow has no S3");

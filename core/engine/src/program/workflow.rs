@@ -5,8 +5,8 @@ use alloc::{borrow::Cow, format, string::String, vec::Vec};
 use coordinator_protocols::{
     num::bounded,
     protocol::{
-        Costs, INTERRUPT_TIMEOUTS, Process, ProgramKind, ProtocolFamily, ProtocolInfo, Role,
-        TimerInfo, Variant, WORKFLOW, states,
+        Costs, Process, ProgramKind, ProtocolFamily, ProtocolInfo, Role, TimerInfo, Variant,
+        WORKFLOW, states,
     },
 };
 use coordinator_workflow::{
@@ -15,6 +15,11 @@ use coordinator_workflow::{
 use serde::{Deserialize, Serialize};
 
 use super::{ANY_PROGRAM, Content, Program, RunKind, STEPS};
+
+/// The deadline and a cancellation. They run out only if nothing else can happen, but a run may fire
+/// them earlier.
+const INTERRUPTS: [TimerInfo; 2] =
+    [TimerInfo::new("the deadline", u8::MAX), TimerInfo::new("a cancellation", u8::MAX)];
 
 /// The metadata common to all workflows.
 pub(crate) const ANY_WORKFLOW: ProtocolInfo = ProtocolInfo {
@@ -110,14 +115,13 @@ impl Program {
             awaits: Cow::Owned(format!("the reply to {}", workflow.task(id).name)),
             timeouts: 1,
         };
-        let interrupts = ["the deadline", "a cancellation"];
-        let interrupts = interrupts.map(|it| TimerInfo::new(it, INTERRUPT_TIMEOUTS));
-        let timers = workflow.task_ids().map(reply).chain(interrupts).collect();
+        let timers = workflow.task_ids().map(reply).chain(INTERRUPTS).collect();
 
         let services = bounded(workflow.services().len());
         let assumptions = if is_plain { PLAIN_ASSUMPTIONS } else { ANY_WORKFLOW.assumptions };
         let participants = (services, services);
-        let info = ProtocolInfo { assumptions, timers, participants, ..ANY_WORKFLOW };
+        let interrupts = bounded(INTERRUPTS.len());
+        let info = ProtocolInfo { assumptions, timers, interrupts, participants, ..ANY_WORKFLOW };
 
         let plan = Plan { workflow, decisions: file.decisions, text };
         Self::new(ProgramKind::Workflow, info, plan)

@@ -55,6 +55,7 @@ impl Draft {
         let mut carried = Self {
             environment: self.environment,
             seed: self.seed,
+            audience: self.audience,
             ..Self::new(protocol, bounded(participants))
         };
 

@@ -2,6 +2,7 @@
 //! parsing.
 
 use alloc::{
+    borrow::Cow,
     format,
     string::{String, ToString},
     vec::Vec,
@@ -19,6 +20,21 @@ pub struct Names<'a> {
     pub setup: &'a Setup,
     /// The metadata of its protocol.
     pub info: &'a ProtocolInfo,
+}
+
+/// The way in which a phrase names processes and messages.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Spelling {
+    /// As in a scenario file.
+    Stored,
+    /// With the names and labels of the shop, if the run shows those.
+    Shown,
+}
+
+impl Spelling {
+    fn name(self, setup: &Setup, id: ProcessId) -> &str {
+        if self == Self::Shown && setup.is_shop() { setup.display_name(id) } else { setup.name(id) }
+    }
 }
 
 /// The values of a template's placeholders. Each template uses a subset.
@@ -52,9 +68,9 @@ macro_rules! phrases {
      $($phrase:literal [$($hole:ident),*] ($($shape:tt)+);)+) => {
         pub(crate) const $list: &[&str] = &[$($phrase),+];
 
-        pub(crate) fn $write(value: &$type, names: Names<'_>) -> String {
+        pub(crate) fn $write(value: &$type, names: Names<'_>, spelling: Spelling) -> String {
             match *value {
-                $($($shape)+ => fill_template(worded($phrase, names), &Holes { $($hole,)* ..EMPTY }, names),)+
+                $($($shape)+ => fill_template(worded($phrase, names), &Holes { $($hole,)* ..EMPTY }, names, spelling),)+
             }
         }
 
@@ -141,19 +157,22 @@ fn next_hole(phrase: &str) -> Option<(&str, &str, &str)> {
     Some((before, hole, rest))
 }
 
-fn fill_template(phrase: &str, holes: &Holes, names: Names<'_>) -> String {
+fn fill_template(phrase: &str, holes: &Holes, names: Names<'_>, spelling: Spelling) -> String {
     let mut text = String::new();
     let mut rest = phrase;
     while let Some((before, hole, after)) = next_hole(rest) {
         text.push_str(before);
         text.push_str(&match hole {
-            "process" => names.setup.name(holes.process).into(),
+            "process" => spelling.name(names.setup, holes.process).into(),
             "nth" => ordinal(holes.nth),
             "number" => holes.number.to_string(),
             "times" => holes.times.to_string(),
-            "message" => message(holes.message, names.setup),
-            "from" => group(holes.from, names.setup),
-            "to" => group(holes.to, names.setup),
+            "message" => message(holes.message, names.setup, spelling),
+            "from" => group(holes.from, names.setup, spelling),
+            "to" => group(holes.to, names.setup, spelling),
+            _ if spelling == Spelling::Shown && names.setup.is_shop() => {
+                awaited_by_name(names, holes.timer).into()
+            }
             _ => awaited(names.info, holes.timer).into(),
         });
         if hole == "timer" {
@@ -246,9 +265,19 @@ pub fn process(name: &str, setup: &Setup) -> Result<ProcessId, String> {
     })
 }
 
+/// Returns the event that a timer waits for. The timers of a built-in store end with a client's
+/// short name, which files need and which this replaces with its display name.
+pub(crate) fn awaited_by_name(Names { setup, info }: Names<'_>, timer: u8) -> Cow<'_, str> {
+    let awaited = awaited(info, timer);
+    match awaited.rsplit_once(' ').filter(|_| setup.is_built_in()) {
+        Some((rest, last)) => format!("{rest} {}", setup.display_name_of(last)).into(),
+        None => awaited.into(),
+    }
+}
+
 /// Formats a set as a list: `p1, p2`.
-fn group(set: ProcessSet, setup: &Setup) -> String {
-    set.into_iter().map(|id| setup.name(id)).collect::<Vec<_>>().join(", ")
+fn group(set: ProcessSet, setup: &Setup, spelling: Spelling) -> String {
+    set.into_iter().map(|id| spelling.name(setup, id)).collect::<Vec<_>>().join(", ")
 }
 
 fn read_group(text: &str, setup: &Setup) -> Result<ProcessSet, String> {
@@ -256,9 +285,10 @@ fn read_group(text: &str, setup: &Setup) -> Result<ProcessSet, String> {
 }
 
 /// Formats a message reference, such as `the 1st message from C to p1`.
-pub(crate) fn message(message: MessageRef, setup: &Setup) -> String {
-    let (from, to) = (setup.name(message.from), setup.name(message.to));
+pub(crate) fn message(message: MessageRef, setup: &Setup, spelling: Spelling) -> String {
+    let (from, to) = (spelling.name(setup, message.from), spelling.name(setup, message.to));
     let what = message.label.as_ref().map_or("message", Label::as_str);
+    let what = if spelling == Spelling::Shown { setup.message_label(what) } else { what.into() };
     let original = format!("the {} {what} from {from} to {to}", ordinal(message.nth));
     match message.copy {
         0 => original,

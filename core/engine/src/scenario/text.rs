@@ -47,7 +47,7 @@ use super::{
     bounds::Limit,
     file::protocol_named,
     link_format::DEFAULT_PARTICIPANTS,
-    phrases::{self, Names},
+    phrases::{self, Names, Spelling},
     program::{self, LANGUAGE, Language, WORKFLOWS_AND_DESIGNS},
 };
 use crate::registry::ProtocolId;
@@ -231,10 +231,13 @@ impl Scenario {
         let setup = self.setup();
         let names = Names { setup: &setup, info };
         for Intervention { trigger, fault } in &self.interventions {
-            line(&phrases::trigger(trigger, names), &phrases::fault(fault, names));
+            line(
+                &phrases::trigger(trigger, names, Spelling::Stored),
+                &phrases::fault(fault, names, Spelling::Stored),
+            );
         }
         for Note { trigger, text } in &self.notes.list {
-            line(&phrases::trigger(trigger, names), &format!("{NOTE}{text}"));
+            line(&phrases::trigger(trigger, names, Spelling::Stored), &format!("{NOTE}{text}"));
         }
 
         text

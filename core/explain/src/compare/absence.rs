@@ -30,7 +30,7 @@ fn no_process(origin: &Setup, id: ProcessId, run: &Scenario) -> String {
         Role::Coordinator | Role::Orchestrator if leaders.len() == 1 => {
             format!("second {}", origin.role_name(id))
         }
-        _ => format!("process {}", origin.name(id)),
+        _ => format!("process {}", origin.display_name(id)),
     };
     format!("{} has no {missing}", name(run))
 }
@@ -40,7 +40,8 @@ pub(super) fn refused(origin: &Setup, fault: &Fault, run: &Scenario, why: Action
     match (fault.message(), why) {
         (Some(message), ActionError::Untriggered | ActionError::NotSent(_)) => {
             let label = message.label.as_ref().map_or("message", Label::as_str);
-            let (from, to) = (origin.name(message.from), origin.name(message.to));
+            let label = origin.message_label(label);
+            let (from, to) = (origin.display_name(message.from), origin.display_name(message.to));
             format!("{} never sends that {label} from {from} to {to}", name(run))
         }
         (None, ActionError::Untriggered) => {
@@ -73,7 +74,7 @@ pub(super) fn other_machines(
         _ => None,
     })?;
 
-    let names = sharing.setup.names(sharing.setup.on_host_of(id));
+    let names = sharing.setup.display_names(sharing.setup.on_host_of(id));
     Some(format!("{names} share a machine in {}", name(&sharing.scenario)))
 }
 

@@ -172,9 +172,11 @@ impl FaultList {
             let words = match place {
                 Ok(place) => {
                     let translated = &scenario.interventions[usize::from(place)];
-                    narrate::intervention(&setup, scenario.info(), translated)
+                    narrate::shown_intervention(&setup, scenario.info(), translated)
                 }
-                Err(_) => narrate::intervention(&origin.setup, origin.scenario.info(), fault.own()),
+                Err(_) => {
+                    narrate::shown_intervention(&origin.setup, origin.scenario.info(), fault.own())
+                }
             };
             ListedFault { words, nature: fault.own().fault.nature(), place }
         };

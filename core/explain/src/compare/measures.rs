@@ -261,7 +261,8 @@ impl<'a> Run<'a> {
             [] => "nothing to decide".into(),
             [(word, _)] => word.into(),
             _ => {
-                let said = some.iter().map(|(word, who)| format!("{word}: {}", setup.names(*who)));
+                let said =
+                    some.iter().map(|(word, who)| format!("{word}: {}", setup.display_names(*who)));
                 said.collect::<Vec<_>>().join("; ")
             }
         }
@@ -273,7 +274,7 @@ impl<'a> Run<'a> {
         }
         match self.verdict.blocked {
             ProcessSet::EMPTY => "no process".into(),
-            blocked => self.trace.setup.names(blocked),
+            blocked => self.trace.setup.display_names(blocked),
         }
     }
 

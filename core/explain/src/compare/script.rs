@@ -156,7 +156,7 @@ pub fn resized(run: &Scenario, votes: &[WorkOutcome]) -> Result<Scenario, String
 
 fn interventions(scenario: &Scenario) -> Vec<String> {
     let (setup, info) = (scenario.setup(), scenario.info());
-    let phrase = |it| narrate::intervention(&setup, info, it);
+    let phrase = |it| narrate::shown_intervention(&setup, info, it);
     scenario.interventions.iter().map(phrase).collect()
 }
 
@@ -223,8 +223,9 @@ impl Side<'_> {
             WorkOutcome::Failed => "fail",
             WorkOutcome::Done | WorkOutcome::ReadOnly => return None,
         };
-        (run.votes.get(nth) != Some(vote))
-            .then(|| format!("{} does not {verb} in {}", setup.name(id), absence::name(run)))
+        (run.votes.get(nth) != Some(vote)).then(|| {
+            format!("{} does not {verb} in {}", setup.display_name(id), absence::name(run))
+        })
     }
 
     /// Returns the moment of each listed fault that happens and is part of the test.

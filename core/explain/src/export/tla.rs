@@ -183,6 +183,7 @@ fn of_program(program: &Program, scenario: &Scenario) -> Result<Model, NoModule>
         name: program.name_in_tla().into(),
         text: text.into(),
         specification: "Spec",
+        // These are the names of the module's operators.
         invariants: &["TypeOK", "AC1", "AC2", "AC3", "AC4"],
         ends: true,
         constants,

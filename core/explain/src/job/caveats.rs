@@ -11,7 +11,10 @@ use coordinator_protocols::protocol::Role;
 use serde::{Deserialize, Serialize};
 
 use super::Job;
-use crate::{report::NoteReport, story::agree};
+use crate::{
+    report::{NoteKind, NoteReport},
+    story::agree,
+};
 
 /// A way in which a protocol or a store's script may go wrong although its search has found nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -43,6 +46,12 @@ impl Caveat {
             _ if self.undecided => CheckVerdict::Inconclusive,
             _ => CheckVerdict::Fail,
         }
+    }
+}
+
+impl From<Caveat> for NoteReport {
+    fn from(Caveat { sentence, why, link, .. }: Caveat) -> Self {
+        Self { kind: NoteKind::Caveat, sentence, why, link }
     }
 }
 
@@ -98,7 +107,8 @@ impl Job {
     fn commit_caveat(&self) -> Option<Caveat> {
         let NeverCommitting { found, undecided: open, .. } = &self.never_committing;
         let Transactions { run, clients } = found.as_ref().or(open.as_ref())?;
-        let (names, script) = (run.scenario.setup().names(*clients), run.scenario.script_text()?);
+        let (names, script) =
+            (run.scenario.setup().display_names(*clients), run.scenario.script_text()?);
         if found.is_none() {
             let sentence = format!(
                 "In the script “{script}”, the search for a run in which {names} can commit did not finish. \

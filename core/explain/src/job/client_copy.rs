@@ -3,7 +3,7 @@
 use alloc::format;
 
 use coordinator_engine::{analysis::verdict::Anomaly, program::SetupExt};
-use coordinator_protocols::protocol::Level;
+use coordinator_protocols::protocol::{Level, PropertyId};
 
 use super::Job;
 use crate::report::{NoteKind, NoteReport};
@@ -12,7 +12,11 @@ impl Job {
     /// Returns the note for a script that tests a value which it has read without a lock, if the
     /// check has failed on an anomaly, or has found a lost update that the level allows.
     pub(super) fn client_copy_note(&self) -> Option<NoteReport> {
-        let is_anomaly = |id| matches!(id, "SER" | "DIRTY") || Anomaly::named(id).is_some();
+        let is_anomaly = |id| {
+            let key = PropertyId::of_code(id);
+            matches!(key, Some(PropertyId::Serialisability | PropertyId::NoDirtyRead))
+                || Anomaly::named(id).is_some()
+        };
         let property = self.witness().and_then(|run| run.property);
         let has_failed = property.is_some_and(is_anomaly);
         let loses_update = self.anomalies.found.iter().any(|found| found.0 == Anomaly::LostUpdate);

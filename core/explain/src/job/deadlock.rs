@@ -52,7 +52,8 @@ fn describe(deadlock: &Deadlock) -> NoteReport {
 
 fn wait(setup: &Setup, history: &History, Wait { waiter, blocker, key }: Wait) -> String {
     let is_holder = history.row(key).is_some_and(|row| row.holders.contains(blocker));
-    let (waiter, blocker, key) = (setup.name(waiter), setup.name(blocker), setup.key_name(key));
+    let (waiter, blocker, key) =
+        (setup.display_name(waiter), setup.display_name(blocker), setup.key_name(key));
     if is_holder {
         format!("{waiter} waits for {blocker}'s lock on {key}")
     } else {
@@ -64,7 +65,7 @@ fn wait(setup: &Setup, history: &History, Wait { waiter, blocker, key }: Wait) -
 fn advice(setup: &Setup, Remedy { lock_order, for_update }: &Remedy) -> String {
     let read = |(key, transactions): &(u8, Vec<u8>)| {
         let key = setup.key_name(*key);
-        let clients = setup.names(transactions.iter().copied().map(ProcessId).collect());
+        let clients = setup.display_names(transactions.iter().copied().map(ProcessId).collect());
         format!("change r({key}) to r({key} for update) in {clients}")
     };
     let mut changes: Vec<_> = for_update.iter().map(read).collect();

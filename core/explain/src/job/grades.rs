@@ -20,7 +20,7 @@ use coordinator_engine::{
     trace::Trace,
 };
 use coordinator_protocols::{
-    protocol::{Convention, Decision},
+    protocol::{Convention, Decision, PropertyId},
     words::counted,
 };
 
@@ -156,7 +156,7 @@ impl Grade {
 
         let shown = shown_run(&trace, is_reached);
         let why = format!("There is no run {bounds} in which {condition}. {shown}");
-        let grade = match verdict.violated().filter(|property| property.id == "RUNS") {
+        let grade = match verdict.violated().filter(|property| property.key == PropertyId::Runs) {
             Some(runs) => Self::new(false, runs.id, &scenario, &runs.why),
             None => Self::new(false, goal, &scenario, &why),
         };

@@ -10,6 +10,10 @@ use coordinator_engine::{
     scenario::Link,
     simulate::simulate,
 };
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{ProcessId, Setup},
+};
 
 use super::{Caveat, CaveatKind, JobReport, caveats::undecided};
 use crate::report::{NoteKind, NoteReport, PropertyReport, PropertyResult, interventions};
@@ -29,12 +33,7 @@ impl JobReport {
             CaveatKind::NeverCommits,
         ];
         let caveats = self.caveats.iter().filter(|caveat| kinds.contains(&caveat.kind));
-        let caveats = caveats.cloned().map(|Caveat { sentence, why, link, .. }| NoteReport {
-            kind: NoteKind::Caveat,
-            sentence,
-            why,
-            link,
-        });
+        let caveats = caveats.cloned().map(NoteReport::from);
         if self.check.search.link.is_some() {
             return caveats.collect();
         }
@@ -107,32 +106,34 @@ impl ScriptSearches {
 }
 
 /// Names some writes, as in `T1's write of a and T2's write of b`.
-fn names(workload: &Workload, writes: &[ConditionalWrite]) -> String {
+fn names(setup: &Setup, workload: &Workload, writes: &[ConditionalWrite]) -> String {
     let name = |write: &ConditionalWrite| {
-        format!("T{}'s {}", write.transaction + 1, workload.write_name(*write))
+        let client = setup.display_name(ProcessId(bounded(write.transaction)));
+        format!("{client}'s {}", workload.write_name(*write))
     };
     writes.iter().map(name).collect::<Vec<_>>().join(" and ")
 }
 
-fn if_unmatched(workload: &Workload, writes: &[ConditionalWrite]) -> String {
+fn if_unmatched(setup: &Setup, workload: &Workload, writes: &[ConditionalWrite]) -> String {
     let verb = if writes.len() == 1 { "matches" } else { "match" };
-    format!("if {} {verb} no row", names(workload, writes))
+    format!("if {} {verb} no row", names(setup, workload, writes))
 }
 
-fn rests_on(workload: &Workload) -> Option<String> {
+fn rests_on(setup: &Setup) -> Option<String> {
+    let workload = setup.workload()?;
     let writes = workload.conditional_writes();
     let sentence = format!(
         "This result rests on {}. A write with “if” locks and writes its row even if the condition is false, \
          unlike an SQL UPDATE that matches no row.",
-        names(workload, &writes)
+        names(setup, workload, &writes)
     );
     (!writes.is_empty()).then_some(sentence)
 }
 
 fn add_caveats(report: &mut JobReport, check: &Check, searches: &SkippedWrites) {
-    let workload = &searches.workload;
+    let (setup, workload) = (&check.query.scenario.setup(), &searches.workload);
     let undecided = |writes: &[ConditionalWrite], reason: &str, remedy: &str| {
-        let names = names(workload, writes);
+        let names = names(setup, workload, writes);
         open_caveat(format!("The search without {names} did not finish: {reason}. {remedy}"))
     };
 
@@ -150,7 +151,7 @@ fn add_caveats(report: &mut JobReport, check: &Check, searches: &SkippedWrites) 
                 "Raise the limit, or shorten the script.",
             ),
             Skipped::Confirmed(writes, run) => {
-                let condition = if_unmatched(workload, writes);
+                let condition = if_unmatched(setup, workload, writes);
                 mark_violated(report, check, run, &condition);
                 Caveat {
                     kind: CaveatKind::SkippedWrite,
@@ -170,7 +171,7 @@ fn add_caveats(report: &mut JobReport, check: &Check, searches: &SkippedWrites) 
     report
         .caveats
         .extend(stopped.map(|it| undecided(it, "it was stopped", "Let the check finish.")));
-    report.caveats.extend(unsettled(searches).map(open_caveat));
+    report.caveats.extend(unsettled(setup, searches).map(open_caveat));
     report.caveats.sort_by_key(|caveat| caveat.undecided);
 
     if report.caveats.iter().any(|caveat| caveat.kind == CaveatKind::SkippedWrite) {
@@ -223,9 +224,10 @@ fn harm(check: &Check, run: &Witness) -> String {
 }
 
 /// Describes all the writes about which the searches have settled nothing, and the remedy.
-fn unsettled(searches: &SkippedWrites) -> Option<String> {
+fn unsettled(setup: &Setup, searches: &SkippedWrites) -> Option<String> {
     let open = searches.results.iter().filter(|(_, result)| matches!(result, Skipped::Unsettled));
-    let cases: Vec<_> = open.map(|(writes, _)| if_unmatched(&searches.workload, writes)).collect();
+    let cases: Vec<_> =
+        open.map(|(writes, _)| if_unmatched(setup, &searches.workload, writes)).collect();
 
     if searches.has_too_many_writes() {
         return Some(format!(
@@ -260,7 +262,7 @@ fn add_one_shard(report: &mut JobReport, search: &OneShardSearch) {
             *headline = format!("{}, but it needs several shards.", headline.trim_end_matches('.'));
 
             let mut sentence = String::from("On one database, the same search finds no such run.");
-            if let Some(proviso) = scenario.setup().workload().and_then(rests_on) {
+            if let Some(proviso) = rests_on(&scenario.setup()) {
                 sentence.extend([" ", &proviso]);
             }
             (sentence, None, Link::new(scenario.clone()))

@@ -16,69 +16,58 @@ use coordinator_engine::{
     scenario::Scenario,
 };
 use coordinator_protocols::{
-    protocol::{MistakeInfo, OptionKind, ProtocolFamily, RefusalsLeft, WORKFLOW, WorkOutcome},
+    protocol::{
+        MistakeInfo, OptionKind, PropertyId, ProtocolFamily, RefusalsLeft, WORKFLOW, WorkOutcome,
+    },
     words::counted,
 };
-use serde::{Deserialize, Serialize};
 
-use super::check::untested;
+use super::{
+    advice::Advice,
+    bound::{Bound, BoundKind},
+    check::untested,
+};
 
-/// An assumption on which the results of a check depend.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "typescript", derive(tsify::Tsify))]
-pub struct BoundReport {
-    /// The subject, such as `Size`, `Votes`, `Faults` or `Timing`.
-    pub name: String,
-    /// The assumption, in words.
-    pub value: String,
-}
-
-pub(super) fn bounds(check: &Check) -> Vec<BoundReport> {
+pub(super) fn bounds(check: &Check) -> Vec<Bound> {
     let query @ Query { scenario, .. } = &check.query;
     let is_about_ending = check.target.is_about_liveness() || check.target.is_about_blocking();
     let is_answered_by_proof =
         query.budget.unbounded || (check.proof.is_some() && check.result == QueryResult::None);
     let bounds = [
-        ("Protocol", Some(protocol(scenario))),
-        ("Mistake", mistake(scenario).map(|it| format!("{}: {}", it.id, it.about))),
-        ("Isolation", Promise::of(&scenario.setup()).map(Promise::sentence)),
-        ("Transactions", transactions(scenario)),
-        ("Size", Some(size(scenario))),
-        ("Votes", Some(searched_votes(check))),
-        ("Refusals", refusals(scenario)),
-        ("Faults", Some(faults(query))),
-        ("Logs", logs(query)),
-        ("Trusted", trusted(scenario)),
-        ("Services", services(scenario)),
-        ("Task errors", task_errors(scenario)),
-        ("Timing", Some(timing(query))),
-        (
-            "Symmetry",
+        (BoundKind::Protocol, Some(protocol(scenario))),
+        (BoundKind::Mistake, mistake(scenario).map(|it| format!("{}: {}", it.id, it.about))),
+        (BoundKind::Isolation, Promise::of(&scenario.setup()).map(Promise::sentence)),
+        (BoundKind::Transactions, transactions(scenario)),
+        (BoundKind::Size, Some(size(scenario))),
+        (BoundKind::Votes, Some(searched_votes(check))),
+        (BoundKind::Refusals, refusals(scenario)),
+        (BoundKind::Faults, Some(faults(query))),
+        (BoundKind::Logs, logs(query)),
+        (BoundKind::Trusted, trusted(scenario)),
+        (BoundKind::Services, services(scenario)),
+        (BoundKind::TaskErrors, task_errors(scenario)),
+        (BoundKind::Timing, Some(timing(query))),
+        (BoundKind::Symmetry,
             (check.asked_for_symmetry && !query.symmetry).then(|| {
                 "not used: the order of events may tell the participants apart, so the search started again without it".into()
             }),
         ),
-        ("Proof", proof(check)),
-        (
-            "Retries",
+        (BoundKind::Proof, proof(check)),
+        (BoundKind::Retries,
             (scenario.is_built_in() && !is_answered_by_proof).then(|| {
                 "a message and its retry are treated as one message while both are in flight".into()
             }),
         ),
-        (
-            "Fairness",
+        (BoundKind::Fairness,
             is_about_ending.then(|| {
                 "if a run can still finish, the search assumes that it eventually does".into()
             }),
         ),
-        ("Never ran", never_ran(check)),
-        ("Given run", check.is_replayed.then(|| "outside these bounds, but replayed".into())),
+        (BoundKind::NeverRan, never_ran(check)),
+        (BoundKind::GivenRun, check.is_replayed.then(|| "outside these bounds, but replayed".into())),
     ];
 
-    bounds
-        .into_iter()
-        .filter_map(|(name, value)| Some(BoundReport { name: name.into(), value: value? }))
-        .collect()
+    bounds.into_iter().filter_map(|(kind, value)| Some((kind, value?))).collect()
 }
 
 /// Returns the script of a store, without the order of statements that a search ignores.
@@ -220,8 +209,10 @@ fn proof(Check { query, proof, properties, .. }: &Check) -> Option<String> {
 
     let (claim, ids) = proof.as_ref()?;
     let holding = properties.iter().filter(|it| it.finding == Finding::Holds).map(|it| it.info.id);
-    let ids: Vec<_> =
-        holding.filter(|id| ids.contains(id) && untested(query, id).is_none()).collect();
+    let ids: Vec<_> = holding
+        .filter(|id| ids.contains(&id.code()) && untested(query, *id).is_none())
+        .map(PropertyId::code)
+        .collect();
 
     let subject = match (claim, &ids[..]) {
         (Claim::NonBlocking, _) => {
@@ -349,8 +340,9 @@ fn never_ran(check: &Check) -> Option<String> {
     let mut parts: Vec<String> = code.into_iter().collect();
     for (span, size) in check.query.scenario.setup().size_conditions(check.reached()) {
         parts.push(format!(
-            "the other side of a condition on line {}, which the size alone decides (to try it, use --participants {size})",
-            span.at.line
+            "the other side of a condition on line {}, which the size alone decides (to try it, {})",
+            span.at.line,
+            Advice::Size(size.into()).words(check.query.scenario.audience.0)
         ));
     }
     parts.dedup();

@@ -7,7 +7,7 @@ use coordinator_engine::{
     explore::{Check, Finding, PropertyRow, Query, QueryResult, Target},
     program::SetupExt,
 };
-use coordinator_protocols::protocol::{ProtocolFamily, WorkOutcome};
+use coordinator_protocols::protocol::{PropertyId, ProtocolFamily, WorkOutcome};
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -52,6 +52,10 @@ impl CaseReport {
     /// Reports the smaller cases that a check has answered so far, the smallest first.
     pub fn all(check: &Check) -> Vec<Self> {
         let cases = check.smaller_cases().iter().filter_map(|(query, result, progress)| {
+            let result = match result {
+                QueryResult::Found(run) => &QueryResult::Found(run.minimised(query).into()),
+                other => other,
+            };
             let SearchReport { result, sentence, why, link, .. } =
                 SearchReport::new(query, result, progress)?;
             Some(Self { size: size_and_retries(&query.scenario), result, sentence, why, link })
@@ -125,7 +129,7 @@ impl CheckReport {
         Self {
             search,
             properties: check.properties.iter().map(|it| PropertyReport::new(check, it)).collect(),
-            bounds: bounds(check),
+            bounds: bounds(check).into_iter().map(BoundReport::new).collect(),
             smaller_cases: match result {
                 QueryResult::Found(_) | QueryResult::None => Vec::new(),
                 QueryResult::Unfinished | QueryResult::Limit(_) => CaseReport::all(check),
@@ -137,7 +141,7 @@ impl CheckReport {
 impl PropertyReport {
     fn new(check: &Check, PropertyRow { info, kind, finding }: &PropertyRow) -> Self {
         let row = |result, why| Self {
-            id: info.id.into(),
+            id: info.id.code().into(),
             name: info.name.into(),
             result,
             why,
@@ -169,7 +173,7 @@ impl PropertyReport {
             Finding::Open => "The search ended early because another property is violated.",
             Finding::Holds => match untested(&check.query, info.id) {
                 Some(why) => why,
-                None if info.id == "FORGET"
+                None if info.id == PropertyId::Forgetting
                     && check.query.scenario.setup().declares_no_forgetting() =>
                 {
                     // A search for safety reports this property as partly checked.
@@ -192,19 +196,23 @@ impl PropertyReport {
 }
 
 /// Returns the reason why no protocol at all could violate a property within the bounds, if there is one.
-pub(super) fn untested(query: &Query, id: &str) -> Option<&'static str> {
+pub(super) fn untested(query: &Query, id: PropertyId) -> Option<&'static str> {
     let (scenario, budget) = (&query.scenario, &query.budget);
     let refuses = |it: &WorkOutcome| matches!(it, WorkOutcome::Refused | WorkOutcome::Failed);
     match (id, scenario.info().family) {
-        ("ISO", ProtocolFamily::AtomicCommit) if budget.rivals == 0 => Some(
+        (PropertyId::Isolation, ProtocolFamily::AtomicCommit) if budget.rivals == 0 => Some(
             "Isolation was not tested, because no other transaction competes for the same rows in this search.",
         ),
-        ("ISO", ProtocolFamily::Saga) if scenario.setup().leaders().len() < 2 => {
+        (PropertyId::Isolation, ProtocolFamily::Saga) if scenario.setup().leaders().len() < 2 => {
             Some("Isolation was not tested, because this search has only one saga.")
         }
-        ("AC4" | "S8", _) if !budget.all_votes && scenario.votes.iter().any(refuses) => Some(
-            "This property applies only if every participant succeeds, but with the chosen votes at least one does not.",
-        ),
+        (PropertyId::NonTriviality | PropertyId::NoNeedlessRollback, _)
+            if !budget.all_votes && scenario.votes.iter().any(refuses) =>
+        {
+            Some(
+                "This property applies only if every participant succeeds, but with the chosen votes at least one does not.",
+            )
+        }
         _ => None,
     }
 }

@@ -2,12 +2,7 @@
 
 mod pass;
 
-use alloc::{
-    collections::BTreeSet,
-    format,
-    string::{String, ToString},
-    vec::Vec,
-};
+use alloc::{collections::BTreeSet, format, string::String, vec::Vec};
 
 use coordinator_engine::{
     analysis::narrate::capitalized,
@@ -24,15 +19,13 @@ use coordinator_protocols::{
 };
 
 use super::{
-    BoundReport, CheckReport, NoteKind, NoteReport, SearchResult,
-    bounds::{protocol, size, size_and_retries},
+    BoundReport, CheckReport, NoteKind, NoteReport, SearchReport, SearchResult,
+    advice::Advice,
+    bound::{Bound, BoundKind},
+    bounds::{bounds, protocol, size, size_and_retries},
     grouped,
     search::property_labels,
 };
-
-/// The rows of the bounds that describe the protocol, rather than a search.
-const ABOUT_PROTOCOL: [&str; 7] =
-    ["Protocol", "Mistake", "Isolation", "Transactions", "Size", "Services", "Task errors"];
 
 /// Reports what the check has established so far.
 pub(crate) fn report(check: &FullCheck, finishing: &FinishingSize) -> CheckReport {
@@ -43,16 +36,17 @@ pub(crate) fn report(check: &FullCheck, finishing: &FinishingSize) -> CheckRepor
     let together =
         Query { scenario, ..check.query.clone() }.with_budget(budget).with_symmetry(false);
 
-    let mut report = CheckReport::stopped(&check.as_check(&together));
+    let whole = check.as_check(&together);
+    let (mut report, mut bounds) = (CheckReport::stopped(&whole), bounds(&whole));
     match &check.failure {
-        Some(failure) => describe_failure(failure, &mut report),
+        Some(failure) => describe_failure(failure, &mut report.search, &mut bounds),
         None if report.search.result == SearchResult::Found => {}
-        None => describe_searches(check, finishing, &mut report),
+        None => describe_searches(check, finishing, &mut report.search, &mut bounds),
     }
 
     let assumed = Some(assumed(check)).filter(|words| !words.is_empty());
-    report.bounds.extend(assumed.map(|words| bound("Assumed", words)));
-    report
+    bounds.extend(assumed.map(|words| (BoundKind::Assumed, words)));
+    CheckReport { bounds: bounds.into_iter().map(BoundReport::new).collect(), ..report }
 }
 
 /// Describes the required search that has reached a limit, in whole sentences.
@@ -96,8 +90,12 @@ pub(crate) fn notes(check: &FullCheck) -> Vec<NoteReport> {
     healthy.into_iter().chain(advice).collect()
 }
 
-fn describe_searches(check: &FullCheck, finishing: &FinishingSize, report: &mut CheckReport) {
-    let search = &mut report.search;
+fn describe_searches(
+    check: &FullCheck,
+    finishing: &FinishingSize,
+    search: &mut SearchReport,
+    bounds: &mut Vec<Bound>,
+) {
     search.sentence = match (search.result, why_inconclusive(check, finishing)) {
         (SearchResult::None, _) => pass::headline(check),
         (_, Some(why)) => format!("Inconclusive. {why}"),
@@ -118,17 +116,20 @@ fn describe_searches(check: &FullCheck, finishing: &FinishingSize, report: &mut 
         let script = script.and_then(|it| it.script_text()).map(|it| format!("; script “{it}”"));
         let (size, script) = (size_and_retries(&query.scenario), script.unwrap_or_default());
         let words = format!("{size}{script}; {}{ending}", faults(query));
-        bound(&format!("Search {number}"), words)
+        (BoundKind::Search(number), words)
     });
     let samples = check.samples.iter().filter_map(|sample| {
         let (query, runs) = (&sample.query, grouped(sample.random_runs()?.into()));
         let size = size_and_retries(&query.scenario);
-        Some(bound("Sample", format!("{size}; {runs} random runs with up to {}", faults(query))))
+        Some((
+            BoundKind::Sample,
+            format!("{size}; {runs} random runs with up to {}", faults(query)),
+        ))
     });
     // Each search has its own timing.
-    report.bounds.retain(|bound| bound.name != "Timing");
-    if let Some(place) = report.bounds.iter().position(|it| it.name == "Faults") {
-        report.bounds.splice(place..=place, searches.chain(samples));
+    bounds.retain(|(kind, _)| *kind != BoundKind::Timing);
+    if let Some(place) = bounds.iter().position(|(kind, _)| *kind == BoundKind::Faults) {
+        bounds.splice(place..=place, searches.chain(samples));
     }
 }
 
@@ -146,10 +147,14 @@ fn assumed(check: &FullCheck) -> String {
     list(&phrases)
 }
 
-fn describe_failure(Failure { query, run, source }: &Failure, report: &mut CheckReport) {
+fn describe_failure(
+    Failure { query, run, source }: &Failure,
+    search: &mut SearchReport,
+    bounds: &mut Vec<Bound>,
+) {
     let subject = match source {
         Source::Search if query.timing == Timing::Asynchronous && !query.budget.can_fail() => {
-            report.search.sentence = "A property can be violated by an early timeout.".into();
+            search.sentence = "A property can be violated by an early timeout.".into();
             return;
         }
         Source::Search => return,
@@ -159,14 +164,14 @@ fn describe_failure(Failure { query, run, source }: &Failure, report: &mut Check
     };
 
     let violated = property_labels(query, run.property.as_slice());
-    report.search.sentence = format!("{} violates {violated}.", capitalized(&subject));
-    report.search.covered = format!("{}: a replay of {subject}.", protocol(&query.scenario));
-    report.bounds.retain(|bound| ABOUT_PROTOCOL.contains(&bound.name.as_str()));
+    search.sentence = format!("{} violates {violated}.", capitalized(&subject));
+    search.covered = format!("{}: a replay of {subject}.", protocol(&query.scenario));
+    bounds.retain(|(kind, _)| kind.is_about_protocol());
 }
 
 fn larger_size(case: &Scenario) -> String {
-    let (size, count) = (size(case), case.votes.len());
-    format!("The program runs with {size}. If it needs that many, use `--participants {count}`.")
+    let advice = Advice::Size(case.votes.len()).words(case.audience.0);
+    format!("The program runs with {}. If it needs that many, {advice}.", size(case))
 }
 
 /// Says that the check has chosen the size of a failing run, if it has.
@@ -174,9 +179,10 @@ fn added_size(failure: &Failure, given: &Scenario) -> Option<String> {
     let (case, count) = (&failure.query.scenario, given.votes.len());
     (failure.source == Source::Search && case.votes.len() > count).then(|| {
         format!(
-            "This run has {}. If the program will never have more than {count}, use \
-             `--participants {count}`, which checks no larger size.",
-            size(case)
+            "This run has {}. If the program will never have more than {count}, {}, which checks \
+             no larger size.",
+            size(case),
+            Advice::Size(count).words(given.audience.0)
         )
     })
 }
@@ -236,7 +242,7 @@ fn largest<'a>(queries: impl IntoIterator<Item = &'a Query>) -> Budget {
 fn faults(query: &Query) -> String {
     let (scenario, budget, timing, goal) =
         (&query.scenario, &query.budget, &query.timing, &query.goal);
-    let counts = budget.to_string().replace("at most ", "");
+    let counts = budget.counts();
     let shift = scenario.setup().broadcast_shift();
     let order = format!("broadcasts that begin with receiver {}", shift + 1);
     let parts = [
@@ -251,8 +257,4 @@ fn faults(query: &Query) -> String {
     let parts: Vec<_> = parts.iter().filter(|(applies, _)| *applies).map(|it| it.1).collect();
     let words = if parts.is_empty() { "no faults".into() } else { parts.join(", ") };
     if *goal == Goal::Safety { words + " (safety only)" } else { words }
-}
-
-fn bound(name: &str, value: String) -> BoundReport {
-    BoundReport { name: name.into(), value }
 }

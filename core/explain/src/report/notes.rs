@@ -129,7 +129,7 @@ impl NoteReport {
     fn timer_order(trace: &Trace, Overtaking { step, longer, shorter }: &Overtaking) -> Self {
         let timer = |(process, kind): &ProcessTimer| {
             let info = &trace.scenario.info().timers[usize::from(*kind)];
-            let (name, length) = (trace.setup.name(*process), info.timeouts);
+            let (name, length) = (trace.setup.display_name(*process), info.timeouts);
             format!("{name}'s timer for “{}” (length {length})", info.awaits)
         };
 
@@ -144,7 +144,8 @@ impl NoteReport {
 
     fn false_suspicion(trace: &Trace, suspicion: &Suspicion) -> Self {
         let Suspicion { step, process, suspected, is_in_flight } = *suspicion;
-        let (name, others) = (trace.setup.name(process), trace.setup.names(suspected));
+        let (name, others) =
+            (trace.setup.display_name(process), trace.setup.display_names(suspected));
         let although = match suspected.len() {
             _ if is_in_flight => format!("a message from {others} is in flight"),
             1 => format!("{others} is up and reachable"),

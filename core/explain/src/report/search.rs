@@ -18,13 +18,15 @@ use coordinator_engine::{
     },
     scenario::Scenario,
 };
-use coordinator_protocols::protocol::{ProtocolFamily, WorkOutcome};
+use coordinator_protocols::protocol::{PropertyId, ProtocolFamily, WorkOutcome};
 use serde::{Deserialize, Serialize};
 
 use super::{
     bounds::{misses_simultaneous_timeouts, mistake, protocol, votes},
     interventions, ordering,
 };
+
+const SERIALISABILITY: &str = PropertyId::Serialisability.code();
 
 /// The report of an exhaustive search.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -89,8 +91,8 @@ impl SearchReport {
         match self.goal {
             Goal::Blocked | Goal::Undecided => self.property.as_deref().into_iter().collect(),
             // A weak level does not promise it, but its script must keep it.
-            Goal::Violated | Goal::Safety if self.property.as_deref() == Some("SER") => {
-                ["SER"].into()
+            Goal::Violated | Goal::Safety if self.property.as_deref() == Some(SERIALISABILITY) => {
+                [SERIALISABILITY].into()
             }
             _ => self.goal.properties(scenario),
         }
@@ -154,11 +156,17 @@ impl SearchReport {
 /// If the goal is not searchable in the query's scenario.
 pub fn goal_in_words(query: &Query) -> Result<String, QueryError> {
     query.check()?;
+    // A sentence about a typed goal uses the names that the user has typed.
+    let mut setup = query.scenario.setup();
+    if query.goal.has_short_names(&setup) {
+        setup.set_shop(false);
+    }
+
     Ok(match query.target()? {
         Target::Expression(expression) if expression.is_about_violations() => {
-            expression.sentence(&query.scenario.setup()) + " (counting safety violations only)"
+            expression.sentence(&setup) + " (counting safety violations only)"
         }
-        Target::Expression(expression) => expression.sentence(&query.scenario.setup()),
+        Target::Expression(expression) => expression.sentence(&setup),
         Target::Properties(ids) => format!("{} is violated", property_labels(query, &ids)),
         // Like the words for any other expression, these are a clause.
         Target::Reached(Condition::State(state)) if matches!(query.goal, Goal::Expression(_)) => {
@@ -233,9 +241,9 @@ fn sentence(
 /// Returns a sentence that keeps a search of one script from clearing its level, unless the level promises the result.
 fn caveat(query: &Query, promise: Option<Promise>) -> String {
     let is_open = |promise: &Promise| match query.target() {
-        Ok(Target::Properties(ids)) => ids
-            .iter()
-            .any(|id| *id == "SER" || Anomaly::named(id).is_some_and(|it| !promise.prevents(it))),
+        Ok(Target::Properties(ids)) => ids.iter().any(|id| {
+            *id == SERIALISABILITY || Anomaly::named(id).is_some_and(|it| !promise.prevents(it))
+        }),
         _ => false,
     };
     promise.filter(is_open).map_or_else(String::new, |it| {
@@ -316,7 +324,7 @@ fn described(query: &Query) -> String {
     }
     for (id, vote) in setup.workers().into_iter().zip(&scenario.votes) {
         if *vote != WorkOutcome::Done && !budget.all_votes {
-            words.extend([", ", setup.name(id), ": ", info.outcome(*vote)]);
+            words.extend([", ", setup.display_name(id), ": ", info.outcome(*vote)]);
         }
     }
     words

@@ -14,7 +14,10 @@ use coordinator_engine::{
     simulate::{anchored, recorded, simulate_patiently, simulate_to_end},
     trace::Trace,
 };
-use coordinator_protocols::{num::bounded, protocol::ProcessId};
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{ProcessId, PropertyId},
+};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
@@ -131,20 +134,20 @@ fn moment(
     {
         Some(flaw.label())
     } else {
-        outcome::violation(&verdict).and_then(|property| harm(property.id)).map(String::from)
+        outcome::violation(&verdict).and_then(|property| harm(property.key)).map(String::from)
     };
     Ok(Some(Moment { step, result, outcome, harm }))
 }
 
-fn harm(property: &str) -> Option<&'static str> {
+const fn harm(property: PropertyId) -> Option<&'static str> {
     Some(match property {
-        "AC1" => "Disagree",
-        "AC5" | "S5" => "Never ends",
-        "S1" => "Half done",
-        "S2" => "Runs twice",
-        "S3" => "Wrong order",
-        "ALWAYS" | "EVENTUALLY" => "Rule broken",
-        "DIRTY" => "Dirty read",
+        PropertyId::Agreement => "Disagree",
+        PropertyId::Termination | PropertyId::SagaTermination => "Never ends",
+        PropertyId::AllOrNone => "Half done",
+        PropertyId::AtMostOnce => "Runs twice",
+        PropertyId::ReverseOrder => "Wrong order",
+        PropertyId::Always | PropertyId::Eventually => "Rule broken",
+        PropertyId::NoDirtyRead => "Dirty read",
         _ => return None,
     })
 }

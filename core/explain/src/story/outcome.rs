@@ -16,7 +16,7 @@ use coordinator_engine::{
     trace::{End, MessageView, Trace},
 };
 use coordinator_protocols::{
-    protocol::{Decision, Level, ProcessId, ProcessSet, ProtocolFamily, WorkOutcome},
+    protocol::{Decision, Level, ProcessId, ProcessSet, PropertyId, ProtocolFamily, WorkOutcome},
     vocabulary::paxos::PaxosMessage,
 };
 use serde::{Deserialize, Serialize};
@@ -140,7 +140,9 @@ fn needs_no_decision(trace: &Trace) -> bool {
 pub(super) fn violation(verdict: &Verdict) -> Option<&Property> {
     // Most saga violations also break S1, which says the least about the cause.
     let violated = verdict.properties.iter().filter(|property| property.ruling == Ruling::Violated);
-    violated.min_by_key(|property| (property.reason.termination().is_some(), property.id == "S1"))
+    violated.min_by_key(|property| {
+        (property.reason.termination().is_some(), property.key == PropertyId::AllOrNone)
+    })
 }
 
 /// Removes the other violations from a verdict, if it has a violation of one of these properties.
@@ -155,7 +157,7 @@ pub(super) fn narrowed(mut verdict: Verdict, ids: &[&str]) -> Verdict {
 
 /// Returns whether locks or reservations remain.
 pub(super) fn is_held(verdict: &Verdict) -> bool {
-    verdict.property("RELEASE").is_some_and(|release| release.ruling != Ruling::Holds)
+    verdict.property(PropertyId::Release).is_some_and(|release| release.ruling != Ruling::Holds)
 }
 
 /// Returns the outcome of each transaction or saga.
@@ -422,7 +424,7 @@ pub(super) fn is_open(trace: &Trace, verdict: &Verdict) -> bool {
 pub(super) fn violating_step(trace: &Trace, verdict: &Verdict) -> Option<(u32, &'static str)> {
     let id = violation(verdict)?.id;
     let mut monitor = Monitor::asked_at(trace, 0, &[id]);
-    let bit = monitor.properties().iter().position(|(info, _)| info.id == id)?;
+    let bit = monitor.properties().iter().position(|(info, _)| info.id.code() == id)?;
 
     let is_violated = |step: &u32| {
         monitor.see_step(trace, *step);

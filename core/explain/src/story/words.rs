@@ -15,6 +15,7 @@ use coordinator_protocols::{
         paxos::{PaxosMessage, Votes},
         saga::SagaMessage,
     },
+    words::alternatives,
 };
 
 pub(crate) use coordinator_protocols::words::list;
@@ -56,8 +57,8 @@ pub(super) fn definite_subject(setup: &Setup, set: ProcessSet) -> String {
 
 /// Names any one member of a group, such as `p1 or p2` or `any of the three participants`.
 pub(super) fn any_of(setup: &Setup, set: ProcessSet) -> String {
-    let group = counted(setup, set, ["either of the", "any of the"]);
-    group.map_or_else(|| either(setup, set), |names| names.replace(" and ", " or "))
+    let group = counted_with(setup, set, ["either of the", "any of the"], |it| alternatives(it));
+    group.unwrap_or_else(|| either(setup, set))
 }
 
 /// Names the members of a group as alternatives.
@@ -66,7 +67,17 @@ pub(super) fn either(setup: &Setup, set: ProcessSet) -> String {
 }
 
 /// Describes a group by its size, if that reads better than a list of names.
-fn counted(setup: &Setup, set: ProcessSet, [both, all]: [&str; 2]) -> Option<String> {
+fn counted(setup: &Setup, set: ProcessSet, words: [&str; 2]) -> Option<String> {
+    counted_with(setup, set, words, |it| list(it))
+}
+
+/// Like [`counted`]. `list` joins the parts of a group.
+fn counted_with(
+    setup: &Setup,
+    set: ProcessSet,
+    [both, all]: [&str; 2],
+    list: fn(&[String]) -> String,
+) -> Option<String> {
     let role = setup.processes[set.into_iter().next()?.index()].role;
     let peers = setup.with_role(role);
     // The participants of a key-value store are known as shards.

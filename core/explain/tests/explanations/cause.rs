@@ -74,7 +74,7 @@ fn explanations_with_display_names_contain_no_property_code_or_short_process_nam
         let trace = simulate(&library(entry.id)).with_shop_names();
         let (explanation, setup) = (Explanation::of(&trace), &trace.setup);
         let renamed = setup.ids().filter(|id| setup.name(*id) != setup.display_name(*id));
-        let codes = trace.scenario.info().family.info().properties.iter().map(|it| it.id);
+        let codes = trace.scenario.info().family.info().properties.iter().map(|it| it.id.code());
         // The event bus keeps `bus` as a word of its name.
         let unwanted: Vec<&str> =
             renamed.map(|id| setup.name(id)).chain(codes).filter(|it| *it != "bus").collect();

@@ -8,7 +8,8 @@ use super::{
     options::{Config, Deadlock, Mistake},
 };
 use crate::protocol::{
-    Costs, ProtocolFamily, ProtocolInfo, Role, ScriptInfo, Variant, WorkOutcomeInfo, states,
+    Costs, OutcomeStatus, ProtocolFamily, ProtocolInfo, Role, ScriptInfo, StateMeaning, Status,
+    Variant, WorkOutcomeInfo, states,
 };
 
 pub(super) const STATES: Cow<'static, [Cow<'static, str>]> =
@@ -48,6 +49,8 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     small_search: &[],
     timers: Wait::TABLE,
     states: STATES,
+    interrupts: 0,
+    meaning,
     mistakes: Mistake::CATALOGUE,
     outcomes: &WorkOutcomeInfo::VOTES,
     script: Some(ScriptInfo {
@@ -67,6 +70,14 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
         )
     },
 };
+
+fn meaning(_: Role, status: &Status) -> Option<StateMeaning> {
+    Some(match &*status.state {
+        "WAIT" => StateMeaning::CollectingVotes,
+        "READY" if status.outcome_status == OutcomeStatus::InDoubt => StateMeaning::Prepared,
+        _ => return None,
+    })
+}
 
 /// Returns the states that a role can have under any options.
 pub const fn role_states(role: Role) -> Option<&'static [&'static str]> {

@@ -34,7 +34,7 @@ mistakes! {
         choice: "no-locks",
         name: "Read and write without locks",
         about: "Reads and writes take no locks.",
-        breaks: "DIRTY",
+        breaks: NoDirtyRead,
         scenario: "kv-dirty-read",
     }
     LocksLost {
@@ -42,7 +42,7 @@ mistakes! {
         choice: "m7",
         name: "Restart without locks",
         about: "An in-doubt transaction does not reacquire its locks after a restart.",
-        breaks: "DIRTY",
+        breaks: NoDirtyRead,
         scenario: "kv-m7-locks-lost",
     }
     EarlyRelease {
@@ -50,7 +50,7 @@ mistakes! {
         choice: "early-release",
         name: "Release the locks after voting",
         about: "A shard releases its locks when it votes instead of holding them until the decision.",
-        breaks: "DIRTY",
+        breaks: NoDirtyRead,
         scenario: "kv-early-release",
     }
 }

@@ -7,8 +7,8 @@ use super::{
 };
 use crate::{
     protocol::{
-        Configuration, Initiator, ProtocolFamily, ProtocolInfo, Role, Variant, WorkOutcomeInfo,
-        states,
+        Configuration, Initiator, ProtocolFamily, ProtocolInfo, Role, StateMeaning, Status,
+        Variant, WorkOutcomeInfo, states,
     },
     vocabulary::paxos::leading,
 };
@@ -64,6 +64,8 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
         "COMMITTED",
         "ABORTED",
     ],
+    interrupts: 0,
+    meaning,
     mistakes: Mistake::CATALOGUE,
     outcomes: &WorkOutcomeInfo::VOTES,
     script: None,
@@ -72,6 +74,17 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     describe: |options, described| Config::change(options, |config| config.describe(described)),
     costs,
 };
+
+fn meaning(_: Role, status: &Status) -> Option<StateMeaning> {
+    Some(match &*status.state {
+        "INITIAL" => StateMeaning::Expecting,
+        "PREPARING" => StateMeaning::Working,
+        "PREPARED" => StateMeaning::Prepared,
+        "VOTING" => StateMeaning::CollectingVotes,
+        "STANDBY" | "SUPERSEDED" => StateMeaning::Idle,
+        _ => return None,
+    })
+}
 
 /// Returns the states that a role can have under any options.
 pub const fn role_states(role: Role) -> Option<&'static [&'static str]> {

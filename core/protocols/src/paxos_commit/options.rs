@@ -116,7 +116,7 @@ mistakes! {
         choice: "m10",
         name: "Store an older ballot",
         about: "An acceptor accepts a proposal from an old ballot, breaking the promise that it made in a newer ballot.",
-        breaks: "AC1",
+        breaks: Agreement,
         scenario: "m10-ignores-mbal",
     }
     AnswersBeforeWrite {
@@ -124,7 +124,7 @@ mistakes! {
         choice: "m11",
         name: "Say “stored”, then log",
         about: "An acceptor answers before its write is on disk.",
-        breaks: "AC1",
+        breaks: Agreement,
         scenario: "m11-answer-before-force",
     }
     FreeIsPrepared {
@@ -132,7 +132,7 @@ mistakes! {
         choice: "m12",
         name: "Propose YES for a missing vote",
         about: "A new leader proposes a YES vote for a participant that never prepared.",
-        breaks: "AC3",
+        breaks: CommitValidity,
         scenario: "m12-free-choice-prepared",
     }
     IgnoresReports {
@@ -140,7 +140,7 @@ mistakes! {
         choice: "m35",
         name: "Ignore the reported votes",
         about: "A new leader ignores the votes that the acceptors report, and proposes Abort for every participant.",
-        breaks: "AC1",
+        breaks: Agreement,
         scenario: "m35-ignores-reported-votes",
     }
 }

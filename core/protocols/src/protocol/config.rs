@@ -99,7 +99,7 @@ macro_rules! mistakes {
         choice: $choice:literal,
         name: $name:literal,
         about: $about:literal,
-        breaks: $breaks:literal,
+        breaks: $breaks:ident,
         scenario: $scenario:literal $(,)?
     })*) => {
         /// A known implementation mistake.
@@ -124,7 +124,7 @@ macro_rules! mistakes {
                 &[$($crate::protocol::MistakeInfo {
                     id: $id,
                     about: $about,
-                    breaks: $breaks,
+                    breaks: $crate::protocol::PropertyId::$breaks,
                     scenario: $scenario,
                 }),*];
 

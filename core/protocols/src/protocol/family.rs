@@ -2,7 +2,7 @@
 
 use alloc::{format, string::String};
 
-use super::Decision;
+use super::{Decision, PropertyId};
 
 /// A family of protocols with the same properties, described by a [`FamilyInfo`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -59,8 +59,8 @@ pub struct Ended {
 /// A property that runs are judged by.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PropertyInfo {
-    /// The id used in the literature, such as `AC1`.
-    pub id: &'static str,
+    /// The property.
+    pub id: PropertyId,
     /// A short name.
     pub name: &'static str,
 }
@@ -92,7 +92,7 @@ impl ProtocolFamily {
         let families = [self].into_iter().chain(Self::DECIDING);
         let others = ANOMALIES.iter().chain(&DESIGN_RULES).chain([&DURABLE]);
         let mut properties = families.flat_map(|family| family.info().properties).chain(others);
-        match properties.find(|property| property.id == id) {
+        match properties.find(|property| property.id.code() == id) {
             Some(PropertyInfo { name, .. }) if name.contains(' ') => format!("“{name}” ({id})"),
             Some(PropertyInfo { name, .. }) => format!("{name} ({id})"),
             None => id.into(),
@@ -120,25 +120,26 @@ const COMPLETED: Ended = Ended {
     idle: "stopped without effect",
 };
 
-const fn property(id: &'static str, name: &'static str) -> PropertyInfo {
+const fn property(id: PropertyId, name: &'static str) -> PropertyInfo {
     PropertyInfo { id, name }
 }
 
 /// The property of a store that is judged only in a run with a read-back.
-pub const DURABLE: PropertyInfo = property("DURABLE", "committed writes can be read back");
+pub const DURABLE: PropertyInfo =
+    property(PropertyId::Durability, "committed writes can be read back");
 
 /// Bernstein, Hadzilacos, Goodman (1987), section 7.3; agreement in its uniform reading. When a
 /// coordinator may forget: Mohan, Lindsay, Obermarck (1986).
 const ATOMIC_COMMIT: FamilyInfo = FamilyInfo {
     properties: &[
-        property("AC1", "agreement"),
-        property("AC2", "stability"),
-        property("AC3", "commit only if all voted YES"),
-        property("AC4", "no needless abort"),
-        property("AC5", "all decide once failures are repaired"),
-        property("ISO", "isolation"),
-        property("FORGET", "decisions are forgotten when safe"),
-        property("RELEASE", "locks are eventually released"),
+        property(PropertyId::Agreement, "agreement"),
+        property(PropertyId::Stability, "stability"),
+        property(PropertyId::CommitValidity, "commit only if all voted YES"),
+        property(PropertyId::NonTriviality, "no needless abort"),
+        property(PropertyId::Termination, "all decide once failures are repaired"),
+        property(PropertyId::Isolation, "isolation"),
+        property(PropertyId::Forgetting, "decisions are forgotten when safe"),
+        property(PropertyId::Release, "locks are eventually released"),
     ],
     promise: "all or nothing, and isolated",
     unit: "transaction",
@@ -154,11 +155,11 @@ const ATOMIC_COMMIT: FamilyInfo = FamilyInfo {
 /// Bernstein, Hadzilacos, Goodman (1987), chapters 2 and 7.
 const TRANSACTIONS: FamilyInfo = FamilyInfo {
     properties: &[
-        property("AC1", "agreement on each transaction"),
-        property("SER", "serialisable"),
-        property("DIRTY", "no dirty read"),
-        property("RYW", "read your writes"),
-        property("AC5", "all finish once failures are repaired"),
+        property(PropertyId::Agreement, "agreement on each transaction"),
+        property(PropertyId::Serialisability, "serialisable"),
+        property(PropertyId::NoDirtyRead, "no dirty read"),
+        property(PropertyId::ReadYourWrites, "read your writes"),
+        property(PropertyId::Termination, "all finish once failures are repaired"),
     ],
     promise: "all or nothing, and serialisable",
     participant: "shard",
@@ -169,16 +170,16 @@ const TRANSACTIONS: FamilyInfo = FamilyInfo {
 /// The absence of each anomaly, which a store is judged by if its level promises it or a goal names
 /// it. Berenson et al. (1995); Adya (1999).
 pub const ANOMALIES: [PropertyInfo; 4] = [
-    property("DIRTY-READ", "no uncommitted read"),
-    property("LOST-UPDATE", "no lost update"),
-    property("READ-SKEW", "no read skew"),
-    property("WRITE-SKEW", "no write skew"),
+    property(PropertyId::NoUncommittedRead, "no uncommitted read"),
+    property(PropertyId::NoLostUpdate, "no lost update"),
+    property(PropertyId::NoReadSkew, "no read skew"),
+    property(PropertyId::NoWriteSkew, "no write skew"),
 ];
 
 /// The `always` and the `eventually` rules of a service design.
 pub const DESIGN_RULES: [PropertyInfo; 2] = [
-    property("ALWAYS", "rules that must always hold"),
-    property("EVENTUALLY", "rules that must eventually hold"),
+    property(PropertyId::Always, "rules that must always hold"),
+    property(PropertyId::Eventually, "rules that must eventually hold"),
 ];
 
 /// Nothing in a design commits or votes, so no text about one uses the terms for that.
@@ -194,16 +195,16 @@ const DESIGN: FamilyInfo = FamilyInfo {
 /// Garcia-Molina, Salem (1987).
 const SAGA: FamilyInfo = FamilyInfo {
     properties: &[
-        property("S1", "all steps or none"),
-        property("S2", "nothing takes effect twice"),
-        property("S3", "compensations in reverse order"),
-        property("S4", "no step after its compensation"),
-        property("S5", "finishes once failures are repaired"),
-        property("ISO", "isolation"),
-        property("S6", "the outcome never changes"),
-        property("S7", "failed work is never recorded as successful"),
-        property("S8", "no needless rollback"),
-        property("RELEASE", "reservations and locks are eventually released"),
+        property(PropertyId::AllOrNone, "all steps or none"),
+        property(PropertyId::AtMostOnce, "nothing takes effect twice"),
+        property(PropertyId::ReverseOrder, "compensations in reverse order"),
+        property(PropertyId::NoLateStep, "no step after its compensation"),
+        property(PropertyId::SagaTermination, "finishes once failures are repaired"),
+        property(PropertyId::Isolation, "isolation"),
+        property(PropertyId::SagaStability, "the outcome never changes"),
+        property(PropertyId::TruthfulRecords, "failed work is never recorded as successful"),
+        property(PropertyId::NoNeedlessRollback, "no needless rollback"),
+        property(PropertyId::Release, "reservations and locks are eventually released"),
     ],
     promise: "completed or compensated, but not isolated",
     unit: "saga",

@@ -4,7 +4,7 @@ use alloc::borrow::Cow;
 
 use super::{
     Case, Costs, Decision, Described, Ended, MistakeInfo, OptionInfo, Options, ProtocolFamily,
-    ScriptInfo, TimerInfo, WorkOutcome,
+    Role, ScriptInfo, StateMeaning, Status, TimerInfo, WorkOutcome,
 };
 
 /// The id of every custom protocol.
@@ -12,10 +12,6 @@ pub const CUSTOM: &str = "custom";
 
 /// The protocol id of all workflows.
 pub const WORKFLOW: &str = "workflow";
-
-/// The duration of a workflow's deadline and cancellation timers, in timeouts. It runs out only if
-/// nothing else can happen, but a run may fire them earlier.
-pub const INTERRUPT_TIMEOUTS: u8 = u8::MAX;
 
 /// The metadata of a protocol.
 #[derive(Clone, Debug)]
@@ -45,9 +41,14 @@ pub struct ProtocolInfo {
     pub small_search: &'static [(&'static str, u8)],
     /// The protocol's timers, indexed by kind.
     pub timers: Cow<'static, [TimerInfo]>,
+    /// The number of last timers that stand for events which can come at any time, such as the
+    /// deadline of a workflow.
+    pub interrupts: u8,
     /// The observable states, named as in the publication. Excludes IDLE and RECOVERING, which
     /// every process has before its first observed state. The names appear in URLs.
     pub states: Cow<'static, [Cow<'static, str>]>,
+    /// Returns what the status of a process means, unless the name of its state says enough.
+    pub meaning: fn(Role, &Status) -> Option<StateMeaning>,
     /// The known implementation mistakes that one of the options switches on.
     pub mistakes: &'static [MistakeInfo],
     /// The possible results of local work, with the protocol's names for them. The first is the
@@ -82,7 +83,9 @@ impl ProtocolInfo {
         variants: &[Variant { id: CUSTOM, name: "Custom protocol", set: &[] }],
         small_search: &[],
         timers: Cow::Borrowed(&[]),
+        interrupts: 0,
         states: Cow::Borrowed(&[]),
+        meaning: |_, _| None,
         mistakes: &[],
         outcomes: &WorkOutcomeInfo::VOTES,
         script: None,
@@ -127,11 +130,10 @@ impl ProtocolInfo {
         }
     }
 
-    /// Returns whether a timer stands for the deadline or the cancellation of a workflow, which can
-    /// come at any time.
+    /// Returns whether a timer is one of the [interrupts](Self::interrupts).
     pub fn is_interrupt(&self, timer: u8) -> bool {
-        let timeouts = self.timers.get(usize::from(timer)).map(|info| info.timeouts);
-        self.id == WORKFLOW && timeouts == Some(INTERRUPT_TIMEOUTS)
+        let first = self.timers.len().saturating_sub(self.interrupts.into());
+        (first..self.timers.len()).contains(&timer.into())
     }
 
     /// Returns the word that marks the firing of a timer in diagrams.

@@ -94,7 +94,7 @@ pub struct MistakeInfo {
     /// The mistake in a sentence.
     pub about: &'static str,
     /// The id of the property that the mistake violates.
-    pub breaks: &'static str,
+    pub breaks: super::PropertyId,
     /// The library scenario that demonstrates the mistake.
     pub scenario: &'static str,
 }

@@ -200,3 +200,34 @@ pub enum Note {
         decision: Decision,
     },
 }
+
+/// What a state means, in terms that several protocols share.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StateMeaning {
+    /// A leader has not started yet.
+    Expecting,
+    /// A participant is doing its local work.
+    Working,
+    /// A leader collects the votes.
+    CollectingVotes,
+    /// A participant has voted YES.
+    Prepared,
+    /// The process knows that all have voted YES.
+    PreCommitted,
+    /// The process has promised not to help a commit.
+    PreAborted,
+    /// A restarted process takes no part, and only asks for the outcome.
+    Asking,
+    /// A restarted process is not ready yet.
+    Recovering,
+    /// A leader leaves the work to another.
+    Idle,
+    /// The process keeps no record of the transaction.
+    NoRecord,
+    /// The process has nothing left to do.
+    Finished,
+    /// A compensation has arrived before its step.
+    Cancelled,
+    /// A saga has been handed to an operator.
+    Parked,
+}

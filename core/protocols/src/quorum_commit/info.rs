@@ -6,7 +6,10 @@ use super::{
     options::{Config, Rules},
 };
 use crate::{
-    protocol::{ProtocolFamily, ProtocolInfo, Role, Variant, WorkOutcomeInfo, states},
+    protocol::{
+        OutcomeStatus, ProtocolFamily, ProtocolInfo, Role, StateMeaning, Status, Variant,
+        WorkOutcomeInfo, states,
+    },
     vocabulary::commit::three_phase,
 };
 
@@ -40,6 +43,8 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
         "COMMITTED",
         "ABORTED"
     ],
+    interrupts: 0,
+    meaning,
     mistakes: &[],
     outcomes: &WorkOutcomeInfo::VOTES,
     script: None,
@@ -50,6 +55,17 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     describe: |_, _| {},
     costs,
 };
+
+fn meaning(_: Role, status: &Status) -> Option<StateMeaning> {
+    Some(match &*status.state {
+        "INITIAL" | "PREPARING" => StateMeaning::Working,
+        "WAIT" => StateMeaning::CollectingVotes,
+        "W" if status.outcome_status == OutcomeStatus::InDoubt => StateMeaning::Prepared,
+        "PC" => StateMeaning::PreCommitted,
+        "PA" => StateMeaning::PreAborted,
+        _ => return None,
+    })
+}
 
 /// Returns the states that a role can have under any options.
 pub const fn role_states(role: Role) -> Option<&'static [&'static str]> {

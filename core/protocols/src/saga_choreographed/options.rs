@@ -78,7 +78,7 @@ mistakes! {
         choice: "m21",
         name: "Publish without an outbox",
         about: "A service publishes its event separately from its local transaction, so a crash between the two loses the event.",
-        breaks: "S5",
+        breaks: SagaTermination,
         scenario: "m21-no-outbox",
     }
     NoInbox {
@@ -86,7 +86,7 @@ mistakes! {
         choice: "m14",
         name: "Handle a repeated event again",
         about: "Services keep no inbox: a repeated event makes a step or a compensation take effect again.",
-        breaks: "S2",
+        breaks: AtMostOnce,
         scenario: "m14-no-inbox",
     }
 }

@@ -7,7 +7,7 @@ use super::{
     options::{Delivery, Failure, Mistake},
 };
 use crate::{
-    protocol::clauses,
+    protocol::{PropertyId, clauses},
     vocabulary::{
         saga::ASSUMPTION,
         sheet::{Line, Wording, Wrong, brief_retries, line, retries},
@@ -110,7 +110,7 @@ fn working(config: Config) -> Vec<Line> {
         .offers([Failure::Chained, Failure::FannedOut].map(|failure| Config { failure, ..config }))
         .gives_up_if(
             config.failure == Failure::FannedOut,
-            "S3",
+            PropertyId::ReverseOrder.code(),
             "The undos can run in any order, so none may depend on another.",
         ),
         line(

@@ -6,8 +6,8 @@ use super::{
     options::{Business, Config, Mistake},
 };
 use crate::protocol::{
-    Configuration, ProtocolFamily, ProtocolInfo, Role, Variant, WorkOutcome, WorkOutcomeInfo,
-    states,
+    Configuration, ProtocolFamily, ProtocolInfo, Role, StateMeaning, Status, Variant, WorkOutcome,
+    WorkOutcomeInfo, states,
 };
 
 pub(super) const INFO: ProtocolInfo = ProtocolInfo {
@@ -57,6 +57,8 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
         "COMPLETED",
         "ABORTED",
     ],
+    interrupts: 0,
+    meaning,
     mistakes: Mistake::CATALOGUE,
     outcomes: &[
         WorkOutcomeInfo { outcome: WorkOutcome::Done, name: "succeeds" },
@@ -69,6 +71,14 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     describe: |_, _| {},
     costs,
 };
+
+fn meaning(_: Role, status: &Status) -> Option<StateMeaning> {
+    Some(match &*status.state {
+        "TOMBSTONE" => StateMeaning::Cancelled,
+        "DEAD LETTER" => StateMeaning::Parked,
+        _ => return None,
+    })
+}
 
 /// Returns the states that a role can have under any options.
 pub const fn role_states(role: Role) -> Option<&'static [&'static str]> {

@@ -102,7 +102,7 @@ mistakes! {
         choice: "m14",
         name: "Do a repeated request again",
         about: "Steps and compensations are not idempotent: a repeated command takes effect again.",
-        breaks: "S2",
+        breaks: AtMostOnce,
         scenario: "m14-refunded-twice",
     }
     NoDirectionInKey {
@@ -111,7 +111,7 @@ mistakes! {
         name: "Take an undo for a repeat",
         about: "A step and its compensation use the same idempotency key, so a refund is \
                 mistaken for a repeated charge.",
-        breaks: "S1",
+        breaks: AllOrNone,
         scenario: "m15-no-direction",
     }
     KeyAfterEffect {
@@ -119,7 +119,7 @@ mistakes! {
         choice: "m16",
         name: "Log a step’s key separately",
         about: "The idempotency key is stored in a separate transaction, after the step takes effect.",
-        breaks: "S2",
+        breaks: AtMostOnce,
         scenario: "m16-key-after-effect",
     }
     NoTombstone {
@@ -127,7 +127,7 @@ mistakes! {
         choice: "m17",
         name: "Log no tombstone",
         about: "If a compensation arrives before the step it undoes, the service does not record it, so the late step still runs.",
-        breaks: "S4",
+        breaks: NoLateStep,
         scenario: "m17-no-tombstone",
     }
     NoReplyIsNoEffect {
@@ -135,7 +135,7 @@ mistakes! {
         choice: "m18",
         name: "Never undo an unanswered step",
         about: "The orchestrator assumes that a step with no reply was never executed.",
-        breaks: "S1",
+        breaks: AllOrNone,
         scenario: "m18-unknown-not-undone",
     }
     ForwardOrder {
@@ -143,7 +143,7 @@ mistakes! {
         choice: "m19",
         name: "Undo the first step first",
         about: "Compensations run in the same order as the steps, not in reverse.",
-        breaks: "S3",
+        breaks: ReverseOrder,
         scenario: "m19-forward-order",
     }
     GivesUp {
@@ -151,7 +151,7 @@ mistakes! {
         choice: "m20",
         name: "Skip an undo silently",
         about: "The orchestrator abandons a compensation after a few retries without alerting anyone.",
-        breaks: "S1",
+        breaks: AllOrNone,
         scenario: "m20-gives-up",
     }
     NoSemanticLock {
@@ -159,7 +159,7 @@ mistakes! {
         choice: "m22",
         name: "Take no semantic lock",
         about: "Other sagas can read and change the data of an unfinished saga.",
-        breaks: "ISO",
+        breaks: Isolation,
         scenario: "checkout-no-lock",
     }
     NoRetryAfterPivot {
@@ -167,7 +167,7 @@ mistakes! {
         choice: "m23",
         name: "Give up after the pivot",
         about: "Steps after the pivot (the step that cannot be undone) are not retried.",
-        breaks: "S1",
+        breaks: AllOrNone,
         scenario: "m23-after-the-pivot",
     }
     LogInMemory {
@@ -175,7 +175,7 @@ mistakes! {
         choice: "x16",
         name: "Log only in memory",
         about: "The saga log is kept only in memory.",
-        breaks: "S5",
+        breaks: SagaTermination,
         scenario: "x16-log-in-memory",
     }
     UndoOvertakesWork {
@@ -183,7 +183,7 @@ mistakes! {
         choice: "m28",
         name: "Undo a step while it runs",
         about: "A compensation does not wait for a step that is still running.",
-        breaks: "S4",
+        breaks: NoLateStep,
         scenario: "m28-undo-overtakes-work",
     }
     UndoneSaysDone {
@@ -191,7 +191,7 @@ mistakes! {
         choice: "m29",
         name: "Reply “done” to an undone step",
         about: "A service that receives a repeated command reports success even though it has already undone the step.",
-        breaks: "S1",
+        breaks: AllOrNone,
         scenario: "m29-undone-says-done",
     }
     LogNotResumed {
@@ -199,7 +199,7 @@ mistakes! {
         choice: "m30",
         name: "Do nothing after a restart",
         about: "The orchestrator logs its progress but does not resume the saga after a restart.",
-        breaks: "S5",
+        breaks: SagaTermination,
         scenario: "m30-log-not-resumed",
     }
 }

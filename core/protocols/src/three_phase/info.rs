@@ -7,10 +7,14 @@ use super::{
 };
 use crate::{
     protocol::{
-        Configuration, ProtocolFamily, ProtocolInfo, Role, Variant, WorkOutcomeInfo, states,
+        Configuration, OutcomeStatus, ProtocolFamily, ProtocolInfo, Role, StateMeaning, Status,
+        Variant, WorkOutcomeInfo, states,
     },
     vocabulary::commit::three_phase,
 };
+
+/// The name of the fact by which a restarted participant shows that it takes no part.
+pub(super) const ONLY_ASKS: &str = "recovered";
 
 pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     id: three_phase::ID,
@@ -73,6 +77,8 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
         "END",
         "UNKNOWN",
     ],
+    interrupts: 0,
+    meaning,
     mistakes: Mistake::CATALOGUE,
     outcomes: &WorkOutcomeInfo::VOTES,
     script: None,
@@ -81,6 +87,20 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     describe: |options, described| Config::change(options, |config| config.describe(described)),
     costs,
 };
+
+fn meaning(role: Role, status: &Status) -> Option<StateMeaning> {
+    Some(match &*status.state {
+        _ if status.facts.iter().any(|fact| fact.name == ONLY_ASKS) => StateMeaning::Asking,
+        "INITIAL" if role.leads() => StateMeaning::Expecting,
+        "INITIAL" | "PREPARING" => StateMeaning::Working,
+        "WAIT" => StateMeaning::CollectingVotes,
+        "READY" if status.outcome_status == OutcomeStatus::InDoubt => StateMeaning::Prepared,
+        "PRECOMMIT" | "PRECOMMITTED" => StateMeaning::PreCommitted,
+        "UNKNOWN" => StateMeaning::NoRecord,
+        "END" => StateMeaning::Finished,
+        _ => return None,
+    })
+}
 
 /// Returns the states that a role can have under any options.
 pub const fn role_states(role: Role) -> Option<&'static [&'static str]> {

@@ -1,8 +1,8 @@
 //! The options of three-phase commit, and its known implementation mistakes.
 
 use crate::protocol::{
-    Choice, Described, Initiator, MistakeInfo, MistakeSetting, OptionInfo, OptionKind, choices,
-    mistakes, options,
+    Choice, Described, Initiator, MistakeInfo, MistakeSetting, OptionInfo, OptionKind, PropertyId,
+    choices, mistakes, options,
 };
 
 options! {
@@ -96,7 +96,7 @@ mistakes! {
         choice: "m8",
         name: "Decide alone",
         about: "On a timeout, a participant aborts if it is only prepared and commits if it is pre-committed.",
-        breaks: "AC1",
+        breaks: Agreement,
         scenario: "m8-timeouts-as-truth",
     }
     AbortsWithoutAcks {
@@ -104,7 +104,7 @@ mistakes! {
         choice: "m9",
         name: "Abort if an ACK is overdue",
         about: "The coordinator aborts if a participant does not acknowledge PRE-COMMIT.",
-        breaks: "AC1",
+        breaks: Agreement,
         scenario: "m9-aborts-without-acks",
     }
     HeedsOldCoordinator {
@@ -112,7 +112,7 @@ mistakes! {
         choice: "m10",
         name: "Obey an old leader",
         about: "A participant accepts messages from the old coordinator after a new one has taken over.",
-        breaks: "AC1",
+        breaks: Agreement,
         scenario: "m10-old-coordinator",
     }
     FreshVoter {
@@ -120,7 +120,7 @@ mistakes! {
         choice: "m13",
         name: "Join elections after a restart",
         about: "A recovered participant helps to decide the outcome after a coordinator failure, as if it had never crashed itself.",
-        breaks: "AC1",
+        breaks: Agreement,
         scenario: "m13-fresh-voter",
     }
     LeaderSkipsPreCommit {
@@ -128,7 +128,7 @@ mistakes! {
         choice: "m34",
         name: "Commit at once as a new leader",
         about: "A new leader that is pre-committed, or hears from a participant that is, commits without first sending PRE-COMMIT to the others.",
-        breaks: "AC1",
+        breaks: Agreement,
         scenario: "m34-leader-commits-at-once",
     }
 }
@@ -137,7 +137,7 @@ mistakes! {
 pub(super) const ABORTS_ON_RESTART: MistakeInfo = MistakeInfo {
     id: "X10",
     about: "The coordinator aborts after a restart, although it may have sent PRE-COMMIT.",
-    breaks: "AC1",
+    breaks: PropertyId::Agreement,
     scenario: "3pc-recovering-coordinator-aborts",
 };
 

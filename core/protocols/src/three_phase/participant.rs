@@ -6,6 +6,7 @@ use alloc::vec;
 use super::{
     COORDINATOR, Clause, Cx, INITIATOR, Message, Out, Record, ThreePhase, View, Wait, decision_of,
     election::{Lead, Roll, next_view, owner},
+    info::ONLY_ASKS,
     inquire,
     options::Rule,
     others, recording, telling,
@@ -118,7 +119,7 @@ impl RoleMachine<ThreePhase> for Participant {
             Part::Follows(0) => vec![],
             Part::Follows(view) => vec![process_fact("follows", owner(cx, view))],
             Part::Leads(lead) => lead.facts(cx),
-            Part::Asks(_) => vec![Fact::new("recovered", FactValue::Word("only asks".into()))],
+            Part::Asks(_) => vec![Fact::new(ONLY_ASKS, FactValue::Word("only asks".into()))],
         };
 
         let locks = !matches!(outcome_status, OutcomeStatus::Decided(_));

@@ -7,8 +7,8 @@ use super::{
     options::{Config, Presumption, Termination},
 };
 use crate::protocol::{
-    Configuration, ProtocolFamily, ProtocolInfo, Role, Variant, WorkOutcome, WorkOutcomeInfo,
-    states,
+    Configuration, OutcomeStatus, ProtocolFamily, ProtocolInfo, Role, StateMeaning, Status,
+    Variant, WorkOutcome, WorkOutcomeInfo, states,
 };
 
 pub(super) const INFO: ProtocolInfo = ProtocolInfo {
@@ -71,6 +71,8 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
         "UNKNOWN",
         "RESTARTING",
     ],
+    interrupts: 0,
+    meaning,
     mistakes: Mistake::CATALOGUE,
     outcomes: &[
         WorkOutcomeInfo::VOTES[0],
@@ -83,6 +85,21 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     describe: |options, described| Config::change(options, |config| config.describe(described)),
     costs,
 };
+
+fn meaning(role: Role, status: &Status) -> Option<StateMeaning> {
+    Some(match &*status.state {
+        "INITIAL" if role.leads() => StateMeaning::Expecting,
+        "INITIAL" | "PREPARING" => StateMeaning::Working,
+        "WAIT" => StateMeaning::CollectingVotes,
+        "READY" if status.outcome_status == OutcomeStatus::InDoubt => StateMeaning::Prepared,
+        // A database that has voted READ keeps no record, and decides nothing.
+        "ABORTED" if status.outcome_status == OutcomeStatus::NotInvolved => StateMeaning::NoRecord,
+        "UNKNOWN" => StateMeaning::NoRecord,
+        "RESTARTING" => StateMeaning::Recovering,
+        "DONE" | "END" => StateMeaning::Finished,
+        _ => return None,
+    })
+}
 
 /// Returns the states that a role can have under any options.
 pub const fn role_states(role: Role) -> Option<&'static [&'static str]> {

@@ -16,7 +16,7 @@ mistakes! {
         choice: "m1",
         name: "Vote YES, then log",
         about: "A participant sends YES before its prepare record is on disk.",
-        breaks: "AC1",
+        breaks: Agreement,
         scenario: "m1-yes-before-force",
     }
     CommitBeforeForce {
@@ -24,7 +24,7 @@ mistakes! {
         choice: "m2",
         name: "Send COMMIT, then log",
         about: "The coordinator sends COMMIT before its decision is on disk.",
-        breaks: "AC1",
+        breaks: Agreement,
         scenario: "m2-commit-before-force",
     }
     ForgetsCommit {
@@ -32,7 +32,7 @@ mistakes! {
         choice: "m3",
         name: "Forget a commit at once",
         about: "The coordinator forgets a committed transaction before all ACKs arrive, then presumes that it aborted.",
-        breaks: "FORGET",
+        breaks: Forgetting,
         scenario: "m3-forgets-commit",
     }
     AbortsInDoubt {
@@ -40,7 +40,7 @@ mistakes! {
         choice: "m4",
         name: "Abort alone",
         about: "A participant that has voted YES times out and aborts without waiting for the decision.",
-        breaks: "AC1",
+        breaks: Agreement,
         scenario: "m4-aborts-alone",
     }
     MajorityCommits {
@@ -48,7 +48,7 @@ mistakes! {
         choice: "m5",
         name: "Commit if most vote YES",
         about: "The coordinator commits when only a majority has voted YES.",
-        breaks: "AC3",
+        breaks: CommitValidity,
         scenario: "m5-majority",
     }
     NoCollectingRecord {
@@ -56,7 +56,7 @@ mistakes! {
         choice: "m6",
         name: "Log no list of databases",
         about: "Under presumed commit, the coordinator requests votes before it has written the list of participants (the collecting record) to disk.",
-        breaks: "AC1",
+        breaks: Agreement,
         scenario: "m6-no-collecting-record",
     }
     LocksLost {
@@ -64,7 +64,7 @@ mistakes! {
         choice: "m7",
         name: "Restart without locks",
         about: "An in-doubt transaction does not reacquire its locks after a restart.",
-        breaks: "ISO",
+        breaks: Isolation,
         scenario: "m7-locks-lost",
     }
     PresumesWhileCounting {
@@ -72,7 +72,7 @@ mistakes! {
         choice: "m24",
         name: "Answer INQUIRY before deciding",
         about: "When a participant asks for the decision, the coordinator replies with the presumed outcome even though it is still collecting votes.",
-        breaks: "AC1",
+        breaks: Agreement,
         scenario: "m24-presumes-while-counting",
     }
     AcksUnknown {
@@ -80,7 +80,7 @@ mistakes! {
         choice: "m25",
         name: "Send ACK before recovering",
         about: "A participant acknowledges COMMIT for a transaction that it does not recognise.",
-        breaks: "FORGET",
+        breaks: Forgetting,
         scenario: "m25-acks-unknown",
     }
     ErrorAsAck {
@@ -88,7 +88,7 @@ mistakes! {
         choice: "m26",
         name: "Count UNKNOWN as an ACK",
         about: "The coordinator treats an error reply as an acknowledgement and forgets the transaction.",
-        breaks: "FORGET",
+        breaks: Forgetting,
         scenario: "m26-error-as-ack",
     }
     IgnoresRead {
@@ -96,7 +96,7 @@ mistakes! {
         choice: "m27",
         name: "Wait for an ACK after READ",
         about: "The coordinator sends the decision to a read-only participant, then waits for an ACK from it.",
-        breaks: "FORGET",
+        breaks: Forgetting,
         scenario: "m27-ignores-read",
     }
     CommitsInDoubt {
@@ -104,7 +104,7 @@ mistakes! {
         choice: "m31",
         name: "Commit alone",
         about: "A participant that has voted YES times out and commits without waiting for the decision.",
-        breaks: "AC1",
+        breaks: Agreement,
         scenario: "m31-commits-alone",
     }
     SilenceIsYes {
@@ -112,7 +112,7 @@ mistakes! {
         choice: "m32",
         name: "Count silence as YES",
         about: "The coordinator times out waiting for a vote, and commits because it has received no NO.",
-        breaks: "AC3",
+        breaks: CommitValidity,
         scenario: "m32-silence-as-yes",
     }
     AckBeforeForce {
@@ -120,7 +120,7 @@ mistakes! {
         choice: "m33",
         name: "Send ACK, then log",
         about: "A participant acknowledges COMMIT before its commit record is on disk.",
-        breaks: "FORGET",
+        breaks: Forgetting,
         scenario: "m33-ack-before-force",
     }
 }

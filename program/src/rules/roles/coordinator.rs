@@ -316,7 +316,7 @@ impl Coordinator {
                     && let Some(silent) = self.awaited().first()
                 {
                     let reply = self.version.acknowledgement();
-                    let must = format!("wait for the {reply} of {silent}");
+                    let must = format!("wait for the {reply} of {}", it.shown(silent));
                     it.rule("enter-end").never_ends_in(&["END"], &must);
                 }
             }

@@ -108,7 +108,7 @@ impl Shard {
                 continue;
             };
 
-            let (name, holder) = (CLIENTS[index], self.oldest_holder(index));
+            let (name, holder) = (it.shown(CLIENTS[index]), self.oldest_holder(index));
             let transaction = &mut self.transactions[index];
             tried.retain(|&other| other != index);
             match (transaction.phase, kind, holder) {
@@ -121,7 +121,7 @@ impl Shard {
                 }
                 (Phase::Waiting, "OK", Some(holder)) => {
                     let instead = if holder < index { "die" } else { "wait" };
-                    let holder = CLIENTS[holder];
+                    let holder = it.shown(CLIENTS[holder]);
                     let action =
                         format!("grant {name} a lock that conflicts with that of {holder}");
                     it.rule("lock").forbids(at, &action).rule(instead).forbids(at, &action);
@@ -141,15 +141,14 @@ impl Shard {
         }
 
         for index in tried.into_iter().filter(|&index| !may_wait(self, index)) {
-            let name = CLIENTS[index];
+            let name = it.shown(CLIENTS[index]);
             match self.oldest_holder(index) {
-                Some(holder) => it.rule(if rule == "grant" { "die" } else { rule }).breaks(
-                    None,
-                    format!(
-                        "reply NO to {name}, which is younger than the holder {}",
-                        CLIENTS[holder]
-                    ),
-                ),
+                Some(holder) => {
+                    let holder = it.shown(CLIENTS[holder]);
+                    let must =
+                        format!("reply NO to {name}, which is younger than the holder {holder}");
+                    it.rule(if rule == "grant" { "die" } else { rule }).breaks(None, must)
+                }
                 None => it.rule(rule).breaks(None, grant(name)),
             };
         }
@@ -184,7 +183,7 @@ impl Shard {
     }
 }
 
-fn grant(transaction: Name) -> String {
+fn grant(transaction: &str) -> String {
     format!("grant {transaction} its lock, which conflicts with no other")
 }
 
@@ -264,7 +263,7 @@ impl Role for Shard {
                     .iter()
                     .any(|effect| effect["end"] == outcome.name() && effect["transaction"] == from)
             {
-                it.breaks(None, format!("call `finish` for {from}"));
+                it.breaks(None, format!("call `finish` for {}", it.shown(from)));
             }
 
             transaction.overtaken = match transaction.phase {

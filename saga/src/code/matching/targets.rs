@@ -182,14 +182,14 @@ impl Comparison<'_, '_> {
         let (sent, kept) = (&request.ids(self.values), &self.given.ids);
         let forward = Call { name: request.step, arguments: request.arguments, ids: sent };
         let backward = Call { name: &self.declared.name, arguments: self.arguments, ids: kept };
-        let mut lone = self.lone_arguments(&backward, &forward);
+        let mut unshared = self.lone_arguments(&backward, &forward);
         // The step's result may say where the request is kept.
         if !self.has_result(request) {
-            lone.extend(self.lone_arguments(&forward, &backward));
+            unshared.extend(self.lone_arguments(&forward, &backward));
         }
         // One name has one acceptance, and so one caution, of which the later ones here say more.
         let mut doubts = BTreeMap::new();
-        doubts.extend(lone.into_iter().map(|name| (name, Doubt::Lone)));
+        doubts.extend(unshared.into_iter().map(|name| (name, Doubt::Lone)));
         doubts
             .extend(self.shortened_lists(request).into_iter().map(|name| (name, Doubt::Shortened)));
         doubts.extend(self.other_places(request).into_iter().map(|name| (name, Doubt::Other)));

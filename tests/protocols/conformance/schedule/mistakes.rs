@@ -80,7 +80,7 @@ fn the_search_finds_every_mistake_and_finds_no_violation_without_the_mistake() {
                 .flat_map(|it| [(it, Goal::Violated), (it, Goal::Blocked)]);
             let exposing = asked.into_iter().find(|(it, goal)| {
                 match answer(&ask(&wrong, *it, goal.clone())) {
-                    QueryResult::Found(finding) => shows(&finding, mistake.breaks),
+                    QueryResult::Found(finding) => shows(&finding, mistake.breaks.code()),
                     _ => false,
                 }
             });
@@ -105,6 +105,6 @@ fn the_mistakes_of_paxos_commit_are_found_with_replicated_leaders() {
                 .with_goal(Goal::Safety);
 
         let QueryResult::Found(run) = answer(&query) else { panic!("{} is not found", mistake.id) };
-        assert!(shows(&run, mistake.breaks), "{}", mistake.id);
+        assert!(shows(&run, mistake.breaks.code()), "{}", mistake.id);
     }
 }

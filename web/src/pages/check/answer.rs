@@ -1,5 +1,6 @@
 //! Displays the progress or the answer of a preset question.
 
+use crate::run::model::preset::Preset;
 use std::rc::Rc;
 
 use coordinator_checker::CheckVerdict;
@@ -15,7 +16,7 @@ use crate::{
     run::{
         model::{
             preset::{Answer, Offer, ShortAnswer, Status, status},
-            search_state::{Preset, Stage},
+            search_state::{Stage},
         },
         store::Dispatch,
     },

@@ -19,7 +19,7 @@ use crate::{
     platform::worker::WorkerHandle,
     routes::variants::offered,
     run::{
-        model::{check_names, labels, run::Run},
+        model::{labels, run::Run},
         store::{Dispatch, ViewChange},
     },
     widgets::{
@@ -67,13 +67,7 @@ pub(crate) struct CheckFormProps {
 pub(crate) fn CheckForm(props: &CheckFormProps) -> Html {
     let CheckFormProps { run, settings, code, worker, dispatch, .. } = props;
     let (wrong, say) = use_wrong((run.clone(), Some(settings.clone())));
-    let setup = &run.trace.setup;
-    let words = use_goal_words(worker, code, settings).map(|words| match words {
-        Ok(words) if !check_names::has_short_names(&settings.goal, setup) => {
-            Ok(labels::with_display_names(setup, &words).into())
-        }
-        other => other,
-    });
+    let words = use_goal_words(worker, code, settings);
     let choices = use_default_shards(Choices::new(run, (wrong.clone(), say.clone()), dispatch));
 
     let is_unbounded = settings.budget.unbounded;

@@ -4,7 +4,10 @@ use coordinator_engine::{
     analysis::verdict::{Blocking, Promise, Verdict},
     explore::{Goal, Scope},
 };
-use coordinator_explain::report::{NoteKind, NoteReport, SearchResult};
+use coordinator_explain::{
+    preset::differences,
+    report::{NoteKind, NoteReport, SearchResult},
+};
 use coordinator_worker::messages::{self, Checked, SmallerCase};
 use yew::prelude::*;
 
@@ -18,7 +21,7 @@ use crate::{
         model::{
             labels,
             run::Run,
-            search_state::{SearchState, Stage, differences},
+            search_state::{SearchState, Stage},
         },
         store::Dispatch,
     },
@@ -67,7 +70,7 @@ pub(crate) fn outcome(
                     } }
                 </h2>
                 { scope(&search.state) }
-                { smaller_cases(&search.state.named_cases(), true, &runs(dispatch)) }
+                { smaller_cases(&search.state.cases, true, &runs(dispatch)) }
                 { smaller.map(|case| offer(search, case)) }
                 { figures(&so_far.unwrap_or_default()) }
                 <p class="about">{ "These counters cover only the current search. They reset when the checker switches to another search method or problem size." }</p>
@@ -77,12 +80,12 @@ pub(crate) fn outcome(
             <>
                 { answer("wrong", Icon::Warning, "The check could not run") }
                 <p role="alert">{ quoting(&labels::sentence(why)) }</p>
-                { smaller_cases(&search.state.named_cases(), false, &runs(dispatch)) }
+                { smaller_cases(&search.state.cases, false, &runs(dispatch)) }
             </>
         },
         Stage::Done(checked) => html! {
             <>
-                { done(search, run, &search.state.named(checked), is_current, smaller, dispatch) }
+                { done(search, run, checked, is_current, smaller, dispatch) }
                 { figures(&checked.figures) }
             </>
         },
@@ -107,7 +110,7 @@ pub(crate) fn said(search: &SearchState) -> String {
             let result = search.result().unwrap_or_default();
             let case = case.map_or_default(|case| format!(" {case}"));
             let more = if search.is_too_large() { " You can try a smaller case." } else { "" };
-            format!("{result} {}{case}{more}", search.named(checked).report.covered)
+            format!("{result} {}{case}{more}", checked.report.covered)
         }
     }
 }
@@ -186,7 +189,7 @@ fn done(
             }
             { scope(&search.state) }
             { notes(checked, dispatch) }
-            { smaller_cases(&search.state.named_cases(), false, &runs) }
+            { smaller_cases(&search.state.cases, false, &runs) }
             { smaller.map(|case| offer(search, case)) }
             if let Some(link) = &report.link {
                 { witness(search, checked, link, table, dispatch) }
@@ -201,7 +204,7 @@ fn done(
 /// Renders the notes of a result. The caveat in the headline, and the script on one database, each
 /// have a button.
 fn notes(checked: &Checked, dispatch: &Dispatch) -> Html {
-    let is_headline = |note: &NoteReport| note.sentence == checked.report.sentence;
+    let is_headline = |note: &NoteReport| Some(note) == checked.deciding_caveat.as_ref();
     let (featured, others): (Vec<_>, Vec<_>) = (checked.notes.iter().cloned())
         .partition(|note| is_headline(note) || note.kind == NoteKind::OneShard);
 
@@ -228,7 +231,7 @@ fn undetected_defect(run: &Run, checked: &Checked) -> Option<String> {
     let report = &checked.report;
     let is_about_blocking = report.goal == Goal::Blocked;
     if report.result != SearchResult::None
-        || checked.deciding_caveat().is_some()
+        || checked.deciding_caveat.is_some()
         || !(is_about_blocking || matches!(report.goal, Goal::Safety | Goal::Violated))
     {
         return None;

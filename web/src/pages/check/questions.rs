@@ -9,7 +9,7 @@ use crate::{
     platform::{focus, page},
     routes,
     run::{
-        model::search_state::{Preset, Question},
+        model::preset::{Preset, Question},
         store::State,
     },
 };

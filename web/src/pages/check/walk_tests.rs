@@ -15,8 +15,8 @@ use crate::{
     routes::Screen,
     run::{
         model::{
-            preset::{Status, status},
-            search_state::{News, Preset, Question, SearchState, Stage, supported},
+            preset::{Preset, Question, Status, status},
+            search_state::{News, SearchState, Stage, supported},
             system::{Change, Family},
         },
         opening::{self, Opening},

@@ -119,9 +119,9 @@ fn faults(props: &DetailsProps) -> Html {
         }
     };
 
-    let entries = pane.under.faults.iter().zip(&*pane.fates).zip(&*pane.fault_words);
+    let entries = pane.under.faults.iter().zip(&*pane.fates);
     let (order, faults): (Vec<_>, Vec<_>) = entries
-        .map(|((fault, fate), words)| (fault.nature, fate, words.as_str()))
+        .map(|(fault, fate)| (fault.nature, fate, fault.words.as_str()))
         .partition(|(nature, ..)| *nature == Nature::Order);
     let glyph = |entry: &Entry<'_>| match entry {
         (_, FaultFate::Absent(_), _) => Icon::Warning,

@@ -48,7 +48,7 @@ fn clauses(state: &State) -> Vec<String> {
             match fault_clause(&run.trace.setup, run.scenario().interventions.get(place)?.fault) {
                 Some(clause) => clause,
                 None if listed.nature == Nature::Order => return None,
-                None => pane.fault_words[fault].clone(),
+                None => listed.words.clone(),
             };
         Some(((run.trace.at(step + 1), step), clause))
     });

@@ -69,8 +69,6 @@ pub(crate) struct Pane {
     pub(crate) under: Rc<Under>,
     /// The effect of each shared fault in this run.
     pub(crate) fates: Rc<[FaultFate]>,
-    /// Each shared fault in the words of the picture.
-    pub(crate) fault_words: Rc<[String]>,
     /// The reason why this run is not the same test, such as `2PC has no acceptors`.
     pub(crate) difference: Option<String>,
     /// The N of the comparison, if a link gave this run another.
@@ -234,14 +232,7 @@ impl State {
             let state = same.map_or_else(|| opened(&under), |same| same.state.clone());
             let fates = Side { trace: &state.run.trace, faults: &under.faults }.fates().into();
             let expected_size = (under.scenario.votes.len() != size).then_some(size);
-            Pane {
-                state,
-                under: Rc::new(under),
-                fates,
-                fault_words: Rc::default(),
-                difference: None,
-                expected_size,
-            }
+            Pane { state, under: Rc::new(under), fates, difference: None, expected_size }
         });
 
         let (panes, past) = (runs.collect(), self.past());
@@ -250,9 +241,8 @@ impl State {
 
         let sides: Vec<Side<'_>> = self.panes.iter().map(Pane::side).collect();
         let differences = unequal_tests(&sides, self.lineup.origin(0));
-        for (place, difference) in differences.into_iter().enumerate() {
-            self.panes[place].difference = difference.map(|why| self.with_display_names(&why));
-            self.describe_faults(place);
+        for (pane, difference) in self.panes.iter_mut().zip(differences) {
+            pane.difference = difference;
         }
         self.batch = self.batch.map(|settings| settings.fitted(self.lineup.runs()));
 
@@ -260,30 +250,6 @@ impl State {
         self.measures = Rc::new(measures(&traces));
         self.front = self.front.min(self.panes.len() - 1);
         self.align();
-    }
-
-    /// Gives the faults of a pane, and the reasons for their absence, the names of the pictures.
-    fn describe_faults(&mut self, place: usize) {
-        let pane = &self.panes[place];
-        let words = pane.under.faults.iter().enumerate().map(|(index, fault)| {
-            // A fault without a place has the words of its origin.
-            let teller = if fault.place.is_ok() { place } else { self.lineup.origin(index) };
-            with_display_names(&self.panes[teller].state.run.trace, &fault.words)
-        });
-        let fates = pane.fates.iter().map(|fate| match fate {
-            FaultFate::Absent(why) => FaultFate::Absent(self.with_display_names(why)),
-            FaultFate::Happens(_) => fate.clone(),
-        });
-
-        let (words, fates) = (words.collect(), fates.collect());
-        self.panes[place].fault_words = words;
-        self.panes[place].fates = fates;
-    }
-
-    /// Replaces the short names of the processes and messages of any run.
-    fn with_display_names(&self, text: &str) -> String {
-        let traces = self.panes.iter().map(|pane| &pane.state.run.trace);
-        traces.fold(text.into(), |text, trace| with_display_names(trace, &text))
     }
 
     fn align(&mut self) {
@@ -322,16 +288,6 @@ impl State {
         let after = (0..=self.end()).find(|row| self.time_of(*row) > time);
         self.go(after.map_or_else(|| self.end(), |after| after.saturating_sub(1)));
     }
-}
-
-/// Replaces the short names of a run's processes and messages in a phrase about a fault.
-fn with_display_names(trace: &Trace, text: &str) -> String {
-    let phrase = |name: &str| format!(" {name} from ");
-    let names: BTreeSet<&str> = trace.messages.iter().map(|message| &*message.name).collect();
-    let text = names.into_iter().fold(text.to_owned(), |text, name| {
-        text.replace(&phrase(name), &phrase(&trace.setup.message_label(name)))
-    });
-    labels::with_display_names(&trace.setup, &text)
 }
 
 impl Reducible for State {

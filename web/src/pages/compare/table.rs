@@ -31,7 +31,7 @@ pub(super) fn table(state: &State) -> Html {
                         for measure in same {
                             <div key={measure.id}>
                                 <dt>{ measure.name }</dt>
-                                <dd>{ measure.values.first().zip(state.panes.first()).map(|(value, pane)| text(value, pane)) }</dd>
+                                <dd>{ measure.values.first().map(Value::text) }</dd>
                             </div>
                         }
                     </dl>
@@ -39,11 +39,6 @@ pub(super) fn table(state: &State) -> Html {
             }
         </section>
     }
-}
-
-/// Formats a value with the names that its pane shows.
-fn text(value: &Value, pane: &Pane) -> String {
-    labels::with_display_names(&pane.state.run.trace.setup, &value.text())
 }
 
 /// Says that a database starts a pane's commit, if one does.
@@ -70,9 +65,9 @@ fn differences(state: &State, differ: &[&Measure]) -> Html {
         html! {
             <tr key={measure.id}>
                 <th scope="row">{ measure.name }</th>
-                { for measure.values.iter().zip(&state.panes).map(|(value, pane)| {
+                { for measure.values.iter().map(|value| {
                     let number = is_numeric(measure, value).then_some("number");
-                    html! { <td class={classes!(number)} data-of={measure.name}>{ text(value, pane) }</td> }
+                    html! { <td class={classes!(number)} data-of={measure.name}>{ value.text() }</td> }
                 }) }
             </tr>
         }

@@ -184,7 +184,7 @@ fn result(state: &Store, stage: &Stage, judged: &Judged) -> Html {
     html! {
         <>
             { answer("found", Icon::Warning, "A check failed.", show(state, failure.run.as_ref())) }
-            <p>{ labels::with_display_names(&state.run.run.trace.setup, &failure.why) }</p>
+            <p>{ &failure.why }</p>
             if let Some(mistake) = mistake {
                 <p><strong>{ "Why: " }</strong>{ rich(&mistake.why) }</p>
             }
@@ -237,9 +237,7 @@ fn still_violated(state: &State) -> Option<String> {
     Some(format!(
         "Your run still violates “{}” ({}): {} This stage does not detect the violation because it checks \
          different properties, different faults or a different number of participants.",
-        property.name,
-        property.id,
-        labels::with_display_names(&trace.setup, &property.why)
+        property.name, property.id, property.why
     ))
 }
 

@@ -246,7 +246,6 @@ impl State {
         run.cursor = if at_end { run.run.end() } else { before.cursor.min(run.run.end()) };
         run.furthest = run.cursor;
 
-        let lost = lost.map(|it| labels::with_display_names(&before.run.trace.setup, &it));
         self.run = Rc::new(run);
         self.notice = lost.map(Into::into).or_else(|| self.notice.take());
     }
@@ -350,7 +349,7 @@ fn first_run(program: &Program) -> Scenario {
 fn with_program(run: &Scenario, program: &Program) -> Result<(Scenario, Option<String>), Invalid> {
     let Edited { draft, left_out } = edited(run, |draft| with_votes_of(draft, program));
     let after = draft.build()?;
-    let lost = narrate::left_out(run, &after, &left_out);
+    let lost = narrate::left_out(&run.clone().for_page(), &after, &left_out);
     Ok((after, lost))
 }
 

@@ -12,16 +12,12 @@ use super::{
 };
 use crate::{
     editor::{
-        names,
         verdict::{ABOUT, Headline},
     },
     hooks::use_job::JobHandle,
     platform::media::reduced_motion,
     routes::lab,
-    run::{
-        model::check_names,
-        store::{Action as RunAction, Move, Transport},
-    },
+    run::store::{Action as RunAction, Move, Transport},
     widgets::{
         check_notes::notes_below_headline,
         smaller_cases::smaller_cases,
@@ -32,9 +28,7 @@ use crate::{
 /// Renders the result of the last check, or why there is none.
 pub(super) fn verdict(state: &Store, requests: &Requests, job: &JobHandle<request::Check>) -> Html {
     let request = requests.checked.as_ref();
-    let checked =
-        job.job.answer(request).map(|it| names::in_result(it, &state.run.run.trace.setup));
-    let checked = checked.as_ref();
+    let checked = job.job.answer(request);
     let is_same_run = [&requests.check, &requests.search].contains(&&requests.checked);
     let runs = Counterexamples { url: lab::of_play_link, play: play(state) };
 
@@ -52,7 +46,7 @@ pub(super) fn verdict(state: &Store, requests: &Requests, job: &JobHandle<reques
             </div>
             // Outside the live region, which would read out every cell.
             if request.is_some() {
-                { smaller_cases(&check_names::of_cases(job.job.cases(), Link::parse), job.job.is_running(), &runs) }
+                { smaller_cases(job.job.cases(), job.job.is_running(), &runs) }
             }
             if let Some(checked) = checked {
                 { notes_below_headline(checked, &runs) }

@@ -23,7 +23,7 @@ use crate::{
     hooks::{use_focus_rescued::use_focus_rescued, use_search::use_search},
     platform::{focus, page, progress},
     routes,
-    run::model::{check_names, labels, search_state::Stage},
+    run::model::{labels, search_state::Stage},
     widgets::{
         rich_text::rich,
         verdict_table::{Counterexamples, claims, explanation, verdict_table},
@@ -219,7 +219,7 @@ fn ProofSearch(props: &ProofSearchProps) -> Html {
                     <p role="status">{ format!("Searching: {} states so far.", labels::grouped(so_far.unwrap_or_default().states.into())) }</p>
                 },
                 Stage::Failed(why) => html! { <p role="alert">{ labels::sentence(why) }</p> },
-                Stage::Done(checked) => done(&named(checked, &prove.run), &id, &chosen),
+                Stage::Done(checked) => done(checked, &id, &chosen),
             } }
             <p class="player-row proof-actions">
                 if matches!(stage, Stage::Running(_)) {
@@ -250,11 +250,6 @@ struct ChosenRun {
     link: Option<String>,
     /// The player's key, so that choosing the same run again restarts it.
     clicks: u32,
-}
-
-/// Returns the result of a search from `run`, with the names that the lesson uses.
-fn named(checked: &Checked, run: &str) -> Checked {
-    run::read(run).map_or_else(|_| checked.clone(), |it| check_names::of_scenario(checked, &it))
 }
 
 fn done(checked: &Checked, id: &str, chosen: &UseStateHandle<ChosenRun>) -> Html {

@@ -15,7 +15,6 @@ use crate::{
         check_form::{Form, form},
         defaults::full_check,
         frame::Command,
-        names,
         verdict::{ABOUT, Headline},
     },
     platform::runner::Phase,
@@ -68,24 +67,17 @@ pub(super) fn check(state: &Store, jobs: &Jobs) -> Html {
                 } }
             </div>
             // Outside the live region, which would read out every cell.
-            if let Some((Of { source, value }, checked)) = result.map(|it| (it, named(state, it))) {
+            if let Some(Of { source, value }) = result {
                 { smaller_cases(&value.cases, false, &runs(state, source)) }
-                { notes_below_headline(&checked, &runs(state, source)) }
-                { verdict_table(&checked, &runs(state, source)) }
+                { notes_below_headline(&value.checked, &runs(state, source)) }
+                { verdict_table(&value.checked, &runs(state, source)) }
             }
         </>
     }
 }
 
-/// Returns a result with the names that the program's run shows.
-fn named(state: &Store, result: &Of<Rc<CheckResult>>) -> Checked {
-    let checked = &result.value.checked;
-    let run = state.played.as_ref().map(|played| &played.state.run);
-    run.map_or_else(|| checked.clone(), |run| names::in_result(checked, &run.trace.setup))
-}
-
 fn headline(state: &Store, result: &Of<Rc<CheckResult>>) -> Html {
-    let checked = named(state, result);
+    let checked = result.value.checked.clone();
     let run = state.current_run().map(|played| played.state.run.clone());
     let show = checked.report.link.clone().map(|link| {
         let onclick = runs(state, &result.source).play.reform(move |_: MouseEvent| link.clone());

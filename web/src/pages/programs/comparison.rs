@@ -20,6 +20,7 @@ pub(super) async fn comparison(
     baseline: Option<&Program>,
 ) -> Option<String> {
     let runs: Vec<_> = report
+        .outcome
         .checks
         .iter()
         .filter_map(|check| Some((check, Link::parse(check.link.as_ref()?).ok()?.scenario)))

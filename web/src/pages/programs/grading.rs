@@ -1,8 +1,8 @@
 //! Turns the runner's replies into the result of a model check or a task.
 
-use std::rc::Rc;
+use std::{ops::Deref, rc::Rc};
 
-use coordinator_engine::{explore::SearchSettings, simulate::simulate};
+use coordinator_engine::explore::SearchSettings;
 use coordinator_learn::{
     program_task::ProgramTask,
     solution::{Language, Slot},
@@ -16,58 +16,43 @@ use super::{
     state::{CheckResult, State, parse},
 };
 use crate::{
-    editor::names,
     platform::{
         runner::{Error, Owner},
         solutions,
     },
-    run::model::check_names,
+    run::model::authored,
 };
 
-/// The result of checking a solution.
+/// The result of checking a solution, with what the page adds to it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct TaskReport {
-    pub(super) checks: Vec<CheckOutcome>,
-    /// The checks that were requested, and a sentence that states their bounds.
+    graded: coordinator_program::TaskReport,
+    /// The checks that were requested.
     pub(super) selection: Checks,
-    pub(super) bounds: String,
-    /// A sentence for each further limit of a pass that this solution has caused.
-    pub(super) exclusions: Vec<String>,
-    /// The sentence of the specification that the solution breaks, and one that it breaks only if
-    /// read strictly.
-    pub(super) broken_rule: Option<BrokenRule>,
-    pub(super) warning: Option<BrokenRule>,
-    /// The lines of the checklist, and whether all of them have their marks yet.
-    pub(super) lines: Vec<MarkedLine>,
+    /// Whether all lines of the checklist have their marks yet.
     pub(super) is_marked: bool,
-    /// The blind spots of the checks. Each makes the result inconclusive.
-    pub(super) caveats: Vec<String>,
     /// A sentence that names the program on which the baseline checks ran.
     pub(super) baseline: Option<String>,
     /// The URL that compares that program with the solution.
     pub(super) comparison: Option<String>,
 }
 
+impl Deref for TaskReport {
+    type Target = coordinator_program::TaskReport;
+
+    fn deref(&self) -> &Self::Target {
+        &self.graded
+    }
+}
+
 impl TaskReport {
-    fn new(reply: coordinator_program::TaskReport, selection: Checks) -> Self {
-        Self {
-            checks: reply.outcome.checks,
-            selection,
-            bounds: reply.bounds_summary,
-            exclusions: reply.exclusions,
-            broken_rule: reply.broken_rule,
-            warning: reply.warning,
-            lines: reply.lines,
-            is_marked: true,
-            caveats: reply.caveats,
-            baseline: None,
-            comparison: None,
-        }
+    const fn new(graded: coordinator_program::TaskReport, selection: Checks) -> Self {
+        Self { graded, selection, is_marked: true, baseline: None, comparison: None }
     }
 
     /// Creates the report of a failure whose other lines are still being marked.
-    pub(super) fn early(reply: coordinator_program::TaskReport, selection: Checks) -> Self {
-        Self { is_marked: false, ..Self::new(reply, selection) }.with_display_names()
+    pub(super) fn early(graded: coordinator_program::TaskReport, selection: Checks) -> Self {
+        Self { is_marked: false, ..Self::new(graded, selection) }.with_named_advice()
     }
 
     pub(super) fn line(&self, id: &str) -> Option<&MarkedLine> {
@@ -81,13 +66,12 @@ impl TaskReport {
     }
 
     pub(super) fn passed(&self) -> bool {
-        let all_passed = self.checks.iter().all(|check| check.result == Ruling::Passed);
-        !self.checks.is_empty() && all_passed && self.caveats.is_empty()
+        self.verdict().is_pass()
     }
 
     /// Returns the check that failed, or else one that was inconclusive.
     pub(super) fn failure(&self) -> Option<&CheckOutcome> {
-        let first = |result| self.checks.iter().find(|check| check.result == result);
+        let first = |result| self.outcome.checks.iter().find(|check| check.result == result);
         first(Ruling::Failed).or_else(|| first(Ruling::Inconclusive))
     }
 
@@ -104,32 +88,20 @@ impl TaskReport {
         self.failure().filter(|check| self.broken_rule.is_none() || check.result != Ruling::Failed)
     }
 
-    /// Gives the processes in each finding the names that its run shows. One without a run follows
-    /// the result's run.
-    fn with_display_names(mut self) -> Self {
-        let setup_of = |link: Option<&String>| {
-            Some(simulate(&parse(link?).ok()?.scenario).with_shop_names().setup)
-        };
+    /// Gives the processes in the task's own requirements and hints the names that their run shows.
+    /// A check without a run follows the result's run.
+    fn with_named_advice(mut self) -> Self {
+        let setup_of = |link: Option<&String>| Some(parse(link?).ok()?.scenario.for_page().setup());
         let shown = setup_of(self.run().or_else(|| self.broken_rule.as_ref()?.link.as_ref()));
-        let rename = |link: Option<&String>, texts: Vec<&mut String>| {
-            let Some(setup) = setup_of(link).or_else(|| shown.clone()) else { return };
-            for text in texts {
-                *text = names::in_prose(text, &setup);
-            }
-        };
 
-        for CheckOutcome { link, say, why, hints, .. } in &mut self.checks {
+        for CheckOutcome { link, say, hints, .. } in &mut self.graded.outcome.checks {
+            let Some(setup) = setup_of(link.as_ref()).or_else(|| shown.clone()) else { continue };
             let hints =
                 hints.iter_mut().flat_map(|hint| [&mut hint.nudge, &mut hint.point, &mut hint.act]);
-            rename(link.as_ref(), hints.chain([why]).flatten().chain([say]).collect());
+            for text in hints.flatten().chain([say]) {
+                *text = authored::in_prose(text, &setup);
+            }
         }
-        let of_lines = self.lines.iter_mut().filter_map(|mark| mark.broken_rule.as_mut());
-        for BrokenRule { link, what, earlier, .. } in
-            self.broken_rule.iter_mut().chain(&mut self.warning).chain(of_lines)
-        {
-            rename(link.as_ref(), earlier.iter_mut().chain([what]).collect());
-        }
-
         self
     }
 
@@ -148,9 +120,13 @@ impl TaskReport {
         match self.failure() {
             Some(failure) if failure.baseline => None,
             Some(failure) => failure.link.as_ref(),
-            None => {
-                self.checks.iter().rev().filter(|it| !it.baseline).find_map(|it| it.link.as_ref())
-            }
+            None => self
+                .outcome
+                .checks
+                .iter()
+                .rev()
+                .filter(|it| !it.baseline)
+                .find_map(|it| it.link.as_ref()),
         }
     }
 }
@@ -165,7 +141,7 @@ pub(super) async fn check(
     // The page lacks the query, but a report lists properties only if its goal is about them.
     let is_about_properties = !report.check.properties.is_empty();
     let verdict = report.verdict_of_result(is_about_properties, false);
-    let cases = check_names::of_cases(&report.check.smaller_cases, parse);
+    let cases = report.check.smaller_cases.clone();
     let figures = Figures::of_states(report.check.search.states);
     let checked = Checked::new(report, verdict, figures);
     Ok(CheckResult { settings, size: program.size, checked, cases })
@@ -198,9 +174,10 @@ pub(super) async fn judge(
 ) -> Result<TaskReport, Error> {
     let mut report = TaskReport::new(program.task(task.number, selection).await?, selection);
 
-    let Some(number) = task.baseline else { return Ok(report.with_display_names()) };
-    if report.checks.iter().all(|check| !check.baseline || check.result == Ruling::Skipped) {
-        return Ok(report.with_display_names());
+    let Some(number) = task.baseline else { return Ok(report.with_named_advice()) };
+    if report.outcome.checks.iter().all(|check| !check.baseline || check.result == Ruling::Skipped)
+    {
+        return Ok(report.with_named_advice());
     }
 
     let own =
@@ -212,15 +189,10 @@ pub(super) async fn judge(
         let repeated = own.task(task.number, Checks::Baseline).await.map_err(|error| {
             Error::new(format!("The baseline checks could not run on {name}. {}", error.message))
         })?;
-        for check in repeated.outcome.checks.into_iter().filter(|check| check.baseline) {
-            if let Some(built_in) = report.checks.iter_mut().find(|it| it.name == check.name) {
-                *built_in = check;
-            }
-        }
-        report.caveats.extend(repeated.caveats.iter().map(|caveat| format!("In {name}: {caveat}")));
+        report.graded.add_baseline(repeated, &name);
         report.baseline = Some(format!("The baseline checks ran on {name}."));
     }
 
     report.comparison = comparison(&report, program, own.as_ref()).await;
-    Ok(report.with_display_names())
+    Ok(report.with_named_advice())
 }

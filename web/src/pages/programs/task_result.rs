@@ -37,12 +37,13 @@ pub(super) fn with_code(text: &str) -> Html {
 /// that did not run are counted.
 fn requirements(state: &Store, task: &ProgramTask) -> Html {
     let judged = state.current_report().and(state.judged.as_ref());
-    let thorough = judged.into_iter().flat_map(|it| it.value.checks.iter().skip(task.checks.len()));
+    let thorough =
+        judged.into_iter().flat_map(|it| it.value.outcome.checks.iter().skip(task.checks.len()));
     let thorough: Vec<_> = thorough
         .map(|it| TaskCheck { name: it.name.clone(), say: it.say.clone(), baseline: it.baseline })
         .collect();
 
-    let outcomes = judged.map_or(&[][..], |judged| &judged.value.checks);
+    let outcomes = judged.map_or(&[][..], |judged| &judged.value.outcome.checks);
     let is_skipped = |check: &TaskCheck| {
         outcomes
             .iter()
@@ -66,8 +67,9 @@ fn requirements(state: &Store, task: &ProgramTask) -> Html {
 
 fn requirement(state: &Store, task: &ProgramTask, index: usize, check: &TaskCheck) -> Html {
     let judged = state.current_report().and(state.judged.as_ref());
-    let outcome = judged
-        .and_then(|judged| judged.value.checks.iter().find(|outcome| outcome.name == check.name));
+    let outcome = judged.and_then(|judged| {
+        judged.value.outcome.checks.iter().find(|outcome| outcome.name == check.name)
+    });
     let is_running = state.progress(Work::Check).is_some_and(|it| it.check == Some(index));
     let (class, shape, word) = match outcome.map(|outcome| outcome.result) {
         Some(Ruling::Passed) => ("holds", Icon::Check, "Passed: "),
@@ -132,7 +134,7 @@ pub(super) fn summary(state: &Store, check_harder: Callback<MouseEvent>) -> Html
                     <p class="about">{ with_code(exclusion) }</p>
                 }
                 <p class="about">
-                    { &report.bounds }{ " " }
+                    { &report.bounds_summary }{ " " }
                     if report.selection == Checks::Usual {
                         <button type="button" class="plain" title="Adds slower checks with more participants and faults"
                             onclick={check_harder}>{ "Check harder" }</button>
@@ -162,7 +164,7 @@ fn notice(heading: &'static str, text: &str) -> Html {
 /// Renders the last row of the checklist. It is open if a check has failed without a broken rule.
 pub(super) fn whole_runs(state: &Store, task: &ProgramTask, hints: Html) -> Html {
     let report = state.report();
-    let result = report.map(|report| WholeRuns::of(&report.checks));
+    let result = report.map(|report| WholeRuns::of(&report.outcome.checks));
     let (class, shape, word) = match result {
         None => ("is-unchecked", Icon::Open, "Not checked yet"),
         Some(WholeRuns::Passed) => ("holds", Icon::Check, "Passed"),

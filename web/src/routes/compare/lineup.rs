@@ -20,7 +20,8 @@ use crate::routes::{
 /// Up to four runs that share a list of faults. There are at least two, unless [`Self::new`]
 /// received only one.
 ///
-/// An edit drops the faults that no longer fit any run, and returns their descriptions.
+/// An edit drops the faults that no longer fit any run, and returns them. All runs are addressed
+/// to the page.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Lineup {
     title: String,
@@ -34,6 +35,14 @@ pub(crate) struct Lineup {
     is_exact: bool,
 }
 
+/// A fault that an edit has dropped.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Dropped {
+    /// The run in which the fault was made, and its index among that run's interventions.
+    pub(crate) origin: Scenario,
+    pub(crate) place: usize,
+}
+
 /// The minimum number of runs in a comparison.
 const FEWEST_RUNS: usize = 2;
 
@@ -41,7 +50,7 @@ impl Lineup {
     /// Creates a lineup of at most [`MOST_RUNS`] runs that uses only the faults of run `source`.
     /// Returns `None` if `source` is out of range.
     pub(crate) fn new(runs: Vec<Scenario>, source: usize) -> Option<Self> {
-        let faults = FaultList::of(runs.get(source)?);
+        let faults = FaultList::of(&runs.get(source)?.clone().for_page());
         Self::with_faults(runs, source, faults)
     }
 
@@ -71,7 +80,7 @@ impl Lineup {
     pub(super) fn keep_exact(&mut self, runs: &[Scenario]) {
         for (under, run) in self.translated.iter_mut().zip(runs) {
             if under.scenario != *run && run.program.is_none() {
-                *under = listed_in(run, &self.faults, under);
+                *under = listed_in(&run.clone().for_page(), &self.faults, under);
                 self.is_exact = true;
             }
         }
@@ -208,7 +217,7 @@ impl Lineup {
     ///
     /// # Errors
     /// If the variant does not support the participants and votes.
-    pub(crate) fn choose(&mut self, place: usize, variant: &str) -> Result<Vec<String>, Invalid> {
+    pub(crate) fn choose(&mut self, place: usize, variant: &str) -> Result<Vec<Dropped>, Invalid> {
         let source = &self.runs[self.source];
         let Some(choices) = as_variant(source, variant) else { return Ok(vec![]) };
         let choices = with_mistake_of(&self.runs[place], choices);
@@ -222,13 +231,13 @@ impl Lineup {
         &mut self,
         place: usize,
         other: &Draft,
-    ) -> Result<Vec<String>, Invalid> {
+    ) -> Result<Vec<Dropped>, Invalid> {
         self.runs[place] = self.edited(place, |draft| draft.options = other.options)?;
         Ok(self.update())
     }
 
     /// Removes a run. The faults that were made in it stay, if they fit another.
-    pub(crate) fn remove(&mut self, place: usize) -> Vec<String> {
+    pub(crate) fn remove(&mut self, place: usize) -> Vec<Dropped> {
         if !self.can_shrink() || place >= self.runs.len() {
             return vec![];
         }
@@ -239,7 +248,7 @@ impl Lineup {
     }
 
     /// Gives every run this number of participants.
-    pub(crate) fn resize(&mut self, size: u8) -> Result<Vec<String>, Invalid> {
+    pub(crate) fn resize(&mut self, size: u8) -> Result<Vec<Dropped>, Invalid> {
         let resize = |draft: &mut Draft| draft.votes.resize(size.into(), WorkOutcome::Done);
         let runs = (0..self.runs.len()).map(|place| self.edited(place, resize));
 
@@ -259,7 +268,7 @@ impl Lineup {
 
     /// Sets the vote of the nth participant or service in every run. A run that has no such vote
     /// gets YES.
-    pub(crate) fn vote(&mut self, nth: usize, vote: WorkOutcome) -> Vec<String> {
+    pub(crate) fn vote(&mut self, nth: usize, vote: WorkOutcome) -> Vec<Dropped> {
         for run in &mut self.runs {
             let with_vote = |vote| {
                 let mut draft = run.draft();
@@ -282,7 +291,7 @@ impl Lineup {
         place: usize,
         before: &Trace,
         after: &Trace,
-    ) -> Result<Vec<String>, String> {
+    ) -> Result<Vec<Dropped>, String> {
         // The runs are the same up to the new fault.
         let made = |trace: &Trace, step: usize| {
             let place = usize::from(trace.steps.get(step)?.intervention?);
@@ -307,7 +316,7 @@ impl Lineup {
         let index = (last.map_or(0, |last| last + 1)..listed.len()).find(is_later);
 
         let mut faults = self.faults.clone();
-        faults.insert(index.unwrap_or(listed.len()), &after.scenario, new)?;
+        faults.insert(index.unwrap_or(listed.len()), &after.scenario.clone().for_page(), new)?;
         if origins::count(&faults) > MAX_ORIGINS {
             return Err(format!("at most {MAX_ORIGINS} faults can be added to a comparison"));
         }
@@ -317,13 +326,13 @@ impl Lineup {
     }
 
     /// Removes a fault from every run.
-    pub(crate) fn remove_fault(&mut self, index: usize) -> Vec<String> {
+    pub(crate) fn remove_fault(&mut self, index: usize) -> Vec<Dropped> {
         self.faults.remove(index);
         self.update()
     }
 
     /// Replaces run `place`. If it has other faults than before, they replace the shared ones.
-    pub(crate) fn replace(&mut self, place: usize, run: &Scenario) -> Vec<String> {
+    pub(crate) fn replace(&mut self, place: usize, run: &Scenario) -> Vec<Dropped> {
         let Some(calm) = undisturbed(run.draft()) else { return vec![] };
         self.runs[place] = calm;
 
@@ -332,22 +341,22 @@ impl Lineup {
             return self.update();
         }
 
-        let lost = old.faults.iter().filter(|fault| fault.place.is_err());
-        let lost = lost.map(|fault| fault.words.clone()).collect();
-        self.faults = FaultList::of(run);
+        let unfit = (0..old.faults.len()).filter(|index| !self.fits(*index, place));
+        let lost = unfit.filter_map(|index| self.dropped(index)).collect();
+        self.faults = FaultList::of(&run.clone().for_page());
         self.translate();
         lost
     }
 
     /// Translates the faults again, and drops those that fit no run.
-    fn update(&mut self) -> Vec<String> {
+    fn update(&mut self) -> Vec<Dropped> {
         self.translate();
 
         let mut lost = vec![];
         let count = self.faults.origins().len();
         for index in (0..count).rev() {
             if !(0..self.runs.len()).any(|place| self.fits(index, place)) {
-                lost.insert(0, self.translated[0].faults[index].words.clone());
+                lost.splice(0..0, self.dropped(index));
                 self.faults.remove(index);
             }
         }
@@ -356,6 +365,11 @@ impl Lineup {
             self.translate();
         }
         lost
+    }
+
+    fn dropped(&self, index: usize) -> Option<Dropped> {
+        let (origin, place) = self.faults.origins().nth(index)?;
+        Some(Dropped { origin: origin.clone(), place })
     }
 
     fn translate(&mut self) {
@@ -407,5 +421,5 @@ pub(super) fn is_recorded_under(run: &Scenario, faults_of: Option<&Scenario>) ->
 
 /// Builds the scenario without its faults.
 fn undisturbed(choices: Draft) -> Option<Scenario> {
-    Draft { interventions: vec![], ..choices }.build().ok()
+    Draft { interventions: vec![], ..choices }.build().ok().map(Scenario::for_page)
 }

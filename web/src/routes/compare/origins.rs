@@ -54,7 +54,7 @@ pub(super) fn parse(text: &str) -> Option<FaultList> {
         let origin = read(run).ok()??;
         for number in numbers.split('.') {
             let place = number.parse::<usize>().ok()?.checked_sub(1)?;
-            faults.insert(usize::MAX, &origin, place).ok()?;
+            faults.insert(usize::MAX, &origin.clone().for_page(), place).ok()?;
         }
     }
 

@@ -25,7 +25,7 @@ pub(crate) fn fault_label(trace: &Trace, fault: &Fault) -> String {
         Fault::Delay { message: named, .. } => format!("{} delayed", message(trace, named)),
         _ => {
             let phrase = narrate::fault(setup, trace.scenario.info(), fault);
-            labels::capitalized(&labels::with_display_names(setup, &phrase))
+            labels::capitalized(&phrase)
         }
     }
 }

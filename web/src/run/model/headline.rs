@@ -4,7 +4,7 @@ use coordinator_engine::{analysis::narrate, scenario::FIRST};
 use coordinator_explain::story::Beat;
 use coordinator_protocols::protocol::{Level, ProtocolFamily};
 
-use super::{initiator, labels, run::Run, subject::Subject, system::Family};
+use super::{authored, initiator, labels, run::Run, subject::Subject, system::Family};
 
 /// The library runs whose description only introduces their family, as [`Family::problem`] does.
 const INTRODUCTIONS: [&str; 3] = ["course-9-3", "paxos-commit-replicated-happy", "saga-completed"];
@@ -100,7 +100,7 @@ pub(super) fn first_fault(run: &Run) -> Option<&Beat> {
 /// shows.
 pub(super) fn in_display_words(run: &Run, text: &str) -> String {
     let setup = &run.trace.setup;
-    let words = labels::with_display_names(setup, text);
+    let words = authored::in_prose(text, setup);
     if run.scenario().info().family != ProtocolFamily::Saga {
         return words;
     }

@@ -8,8 +8,7 @@ use coordinator_engine::{
     trace::Trace,
 };
 use coordinator_protocols::protocol::{
-    Decision, FactValue, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily, ProtocolInfo, Setup,
-    Timer, Work,
+    Decision, FactValue, OutcomeStatus, ProcessId, ProcessSet, ProtocolFamily, Setup, Timer, Work,
 };
 
 use super::fault_label::fault_label;
@@ -23,33 +22,10 @@ pub(crate) fn names(setup: &Setup, set: ProcessSet) -> String {
     set.into_iter().map(|id| setup.display_name(id)).collect::<Vec<_>>().join(", ")
 }
 
-/// Replaces each word of a generated sentence that is the short name of a process with its display
-/// name.
-pub(crate) fn with_display_names(setup: &Setup, sentence: &str) -> String {
-    let is_separator = |it: char| !it.is_alphanumeric() && !matches!(it, '-' | '_');
-    let mut renamed = String::new();
-
-    for piece in sentence.split_inclusive(is_separator) {
-        let word = piece.trim_end_matches(is_separator);
-        // In "through a bus", the word is a common noun rather than the name of a process.
-        let process = setup.named(word).filter(|_| !renamed.ends_with(" a "));
-        renamed.push_str(process.map_or(word, |id| setup.display_name(id)));
-        renamed.push_str(&piece[word.len()..]);
-    }
-
-    renamed
-}
-
 /// Describes the faults of a run that do not happen, in the words of their chips. Returns `None` if
 /// all of them happen.
 pub(crate) fn without_effect(trace: &Trace) -> Option<String> {
-    let mut sentence = narrate::without_effect(trace)?;
-    for refused in &trace.refused {
-        let fault = &trace.scenario.interventions[usize::from(refused.intervention)].fault;
-        let phrase = narrate::fault(&trace.setup, trace.scenario.info(), fault);
-        sentence = sentence.replace(&(phrase + " ("), &(fault_label(trace, fault) + " ("));
-    }
-    Some(with_display_names(&trace.setup, &sentence))
+    narrate::without_effect_named(trace, |fault| fault_label(trace, fault))
 }
 
 /// Returns the display name of a process, followed by its short name if that differs.
@@ -181,8 +157,8 @@ pub(crate) fn work_in(setup: &Setup, local: Work) -> String {
 }
 
 /// Describes an armed timer.
-pub(crate) fn timer(info: &ProtocolInfo, timer: Timer) -> String {
-    let awaits = info.timers.get(usize::from(timer.kind)).map_or("an answer", |info| &info.awaits);
+pub(crate) fn timer(trace: &Trace, timer: Timer) -> String {
+    let awaits = narrate::awaited_in(trace, timer.kind);
     match timer.attempt {
         0 => format!("waits for {awaits}"),
         attempt => format!("waits for {awaits}, attempt {}", u32::from(attempt) + 1),
@@ -222,31 +198,9 @@ pub(crate) fn capitalized(words: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_engine::{registry::ProtocolId, scenario::Draft, simulate::simulate};
+    use coordinator_engine::{registry::ProtocolId, scenario::Draft};
 
     use super::*;
-
-    #[test]
-    fn only_whole_short_names_become_display_names() {
-        let run = crate::run::model::run::Run::first();
-        assert_eq!(
-            with_display_names(
-                &run.trace.setup,
-                "C's “COMMIT” is for p1, not C1, p12 (AC1) or “p2” in PRE-C or C_1"
-            ),
-            "Checkout's “COMMIT” is for Inventory, not C1, p12 (AC1) or “Payment” in PRE-C or C_1"
-        );
-    }
-
-    #[test]
-    fn a_common_noun_does_not_become_a_display_name() {
-        let scenario = coordinator_learn::run::read("saga-events-bus").unwrap();
-        let trace = simulate(&scenario).with_shop_names();
-        assert_eq!(
-            with_display_names(&trace.setup, "through a bus: bus crashed"),
-            "through a bus: Event bus crashed"
-        );
-    }
 
     #[test]
     fn a_short_name_keeps_its_case_at_the_start_of_a_sentence() {

@@ -9,15 +9,18 @@ mod tests;
 
 use std::rc::Rc;
 
-use coordinator_explain::report::NoteReport;
+use coordinator_explain::{
+    preset::{is_stopped, status_of},
+    report::NoteReport,
+};
 use coordinator_worker::messages::Checked;
 use yew::Reducible;
 
 use super::{
-    preset::{Answer, Search, Status, is_stopped, status_of},
+    preset::{Answer, Question, Search, Status},
     run::Run,
-    search_state::Question,
 };
+use crate::routes::link;
 
 /// The maximum number of results, and of accepted offers, that are kept. It must exceed the number
 /// of searches that one run needs.
@@ -101,12 +104,13 @@ impl Session {
 
     fn row(&self, question: Question, run: &Run) -> Row {
         let mut result_of = |search: &Search| self.result_of(search);
-        let search = match status_of(question, &run.trace, &self.accepted, &mut result_of) {
-            Status::Searching(search) => search,
-            Status::Answered(answer) => {
-                return Row { question, progress: Progress::Done, answer: Some(answer) };
-            }
-        };
+        let search =
+            match status_of(question, &run.trace, &self.accepted, link::parse, &mut result_of) {
+                Status::Searching(search) => search,
+                Status::Answered(answer) => {
+                    return Row { question, progress: Progress::Done, answer: Some(answer) };
+                }
+            };
 
         let progress = match self.halted.iter().find(|(halted, _)| *halted == *search) {
             Some((_, why)) => Progress::Halted(why.clone()),

@@ -6,46 +6,17 @@ use coordinator_engine::{
     explore::{Change, Goal, Grain, QueryLimit, Scope, SearchSettings},
     scenario::Scenario,
 };
-use coordinator_explain::report::{CaseReport, SearchResult};
+use coordinator_explain::{
+    preset::{differences, merge_change},
+    report::{CaseReport, SearchResult},
+};
 use coordinator_worker::messages::{Checked, Reply, request};
 use yew::Reducible;
 
-use super::{check_names, job::JobState, preset::Search};
-use crate::routes::link;
+use super::{job::JobState, preset::Preset};
 
 /// The status of a search.
 pub(crate) type Stage = JobState<request::Check>;
-
-/// A question that the checker answers with a yes or a no.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Question {
-    /// "Is it safe?"
-    Safety,
-    /// "Can it block?"
-    Blocking,
-}
-
-impl Question {
-    pub(crate) const fn title(self) -> &'static str {
-        match self {
-            Self::Safety => "Is it safe?",
-            Self::Blocking => "Can it block?",
-        }
-    }
-}
-
-/// A preset question and its results so far.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Preset {
-    /// The question.
-    pub(crate) question: Question,
-    /// The run that the question is about.
-    pub(crate) scenario: Scenario,
-    /// The searches of the smaller cases that the user has asked for.
-    pub(crate) accepted: Vec<Search>,
-    /// The result of each finished search, in order.
-    pub(crate) results: Vec<Checked>,
-}
 
 /// The page's view of a search.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -93,20 +64,7 @@ impl SearchState {
         };
         let scope =
             if self.holds_for_less() { " This result applies only to a smaller case." } else { "" };
-        Some(format!("{}{scope}", self.named(checked).headline()))
-    }
-
-    /// Returns a result with the names that the picture of the searched run shows.
-    pub(crate) fn named(&self, checked: &Checked) -> Checked {
-        match self.searched.as_ref().and_then(|(code, _)| link::parse(code).ok()) {
-            Some(link) => check_names::of_scenario(checked, &link.scenario),
-            None => checked.clone(),
-        }
-    }
-
-    /// Returns the smaller cases with the names that their runs show.
-    pub(crate) fn named_cases(&self) -> Vec<CaseReport> {
-        check_names::of_cases(&self.cases, link::parse)
+        Some(format!("{}{scope}", checked.headline()))
     }
 
     /// Returns whether the result applies only to the smaller case. A run found with crashes
@@ -126,11 +84,6 @@ impl SearchState {
     pub(crate) fn differences(&self) -> String {
         differences(&self.changes)
     }
-}
-
-/// Describes `changes` as a sentence fragment.
-pub(crate) fn differences(changes: &[Change]) -> String {
-    changes.iter().map(Change::to_string).collect::<Vec<_>>().join(", ")
 }
 
 /// Resets the settings that a full or an unbounded check does not support.
@@ -222,16 +175,6 @@ impl Reducible for SearchState {
     }
 }
 
-/// Adds a change, or merges it with an earlier change to the same setting, so that each is shown
-/// relative to the original query.
-pub(super) fn merge_change(changes: &mut Vec<Change>, change: Change) {
-    let mut known = changes.iter().enumerate();
-    match known.find_map(|(at, earlier)| Some((at, change.after(earlier)?))) {
-        Some((at, merged)) => changes[at] = merged,
-        None => changes.push(change),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use coordinator_explain::report::SearchReport;
@@ -268,6 +211,8 @@ mod tests {
             notes: vec![],
             scope: Scope::Single,
             verdict: None,
+            deciding_caveat: None,
+            why_inconclusive: None,
         };
         News::Heard(Reply::Done(checked))
     }

@@ -39,14 +39,14 @@ impl State {
         }
 
         self.hold(self.cursor);
-        self.notice = Some(Notice::that_stays(WAITING));
+        self.notice = Some(Notice { awaits_code: true, ..Notice::that_stays(WAITING) });
     }
 
     /// Enables new runs, and applies each early press at the cursor at which it was made.
     pub(super) fn enable(&mut self, acts: &'static Acts) {
         self.acts = Some(acts);
         (acts.find_firings)(&self.run);
-        self.notice.take_if(|notice| *notice.words == *WAITING);
+        self.notice.take_if(|notice| notice.awaits_code);
 
         // A change closes the menu, which the user may be waiting for as well. Message ids differ
         // between runs.

@@ -95,8 +95,7 @@ impl State {
             self.hold(step + 1);
         } else {
             let setup = &self.run.trace.setup;
-            let what = narrate::intervention(setup, self.run.scenario().info(), &planned);
-            let what = labels::with_display_names(setup, &what);
+            let what = narrate::shown_intervention(setup, self.run.scenario().info(), &planned);
             self.add_notice(Notice::that_goes(format!(
                 "Scheduled for step {} ({what}).",
                 step + 1
@@ -222,7 +221,7 @@ fn anchored_in_place(old: &Run, scenario: Scenario, place: usize, at: u32) -> Sc
 fn refusal(run: &Run, place: usize) -> String {
     let setup = &run.trace.setup;
     match run.trace.refused.iter().find(|refused| usize::from(refused.intervention) == place) {
-        Some(refused) => labels::with_display_names(setup, &refused.why.words(setup)),
+        Some(refused) => refused.why.words(setup),
         None => "it would have no effect".into(),
     }
 }

@@ -22,12 +22,14 @@ pub struct Notice {
     pub(crate) stays: bool,
     /// Whether the notice has a button that undoes the action.
     pub(crate) offers_undo: bool,
+    /// Whether the notice only says that a press waits for its code, and so ends when that arrives.
+    pub(super) awaits_code: bool,
 }
 
 impl Notice {
     /// Creates a persistent notice.
     pub(crate) fn that_stays(words: impl Into<Rc<str>>) -> Self {
-        Self { words: words.into(), stays: true, offers_undo: false }
+        Self { words: words.into(), stays: true, offers_undo: false, awaits_code: false }
     }
 
     /// Returns whether this is a temporary notice with the given text.
@@ -37,7 +39,7 @@ impl Notice {
 
     /// Creates a temporary notice.
     pub(crate) fn that_goes(words: impl Into<Rc<str>>) -> Self {
-        Self { words: words.into(), stays: false, offers_undo: false }
+        Self { words: words.into(), stays: false, offers_undo: false, awaits_code: false }
     }
 }
 
@@ -116,7 +118,7 @@ pub(super) fn without_effect(old: &Run, run: &Run, left_out: &[LeftOut]) -> Opti
 fn dropped(old: &Run, run: &Run, left_out: &[LeftOut]) -> Option<String> {
     // The author of a program needs the reason, such as a timer that no longer exists.
     if run.scenario().program.is_some() {
-        return narrate::left_out(old.scenario(), run.scenario(), left_out);
+        return narrate::left_out(&old.scenario().clone().for_page(), run.scenario(), left_out);
     }
     if left_out.is_empty() {
         return None;

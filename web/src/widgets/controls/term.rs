@@ -1,6 +1,6 @@
 //! Links terms to the glossary.
 
-use coordinator_protocols::protocol::Level;
+use coordinator_protocols::protocol::{Level, PropertyId};
 use yew::prelude::*;
 
 use crate::{platform::page, routes};
@@ -11,15 +11,15 @@ pub(crate) fn term(concept: &str, words: impl Into<AttrValue>) -> Html {
     html! { <a class="term" {href}>{ words.into() }</a> }
 }
 
-/// Returns the glossary page for a property.
-pub(crate) fn of_property(id: &str) -> String {
-    match id {
-        "ISO" => "isolation".into(),
-        "SER" => "serializability".into(),
-        "DIRTY" => "dirty-read".into(),
-        "RUNS" | "DURABLE" => "property".into(),
-        "RYW" => "read-your-writes".into(),
-        _ => id.to_ascii_lowercase(),
+/// Returns the glossary page for the property with this code.
+pub(crate) fn of_property(code: &str) -> String {
+    match PropertyId::of_code(code) {
+        Some(PropertyId::Isolation) => "isolation".into(),
+        Some(PropertyId::Serialisability) => "serializability".into(),
+        Some(PropertyId::NoDirtyRead) => "dirty-read".into(),
+        Some(PropertyId::Runs | PropertyId::Durability) => "property".into(),
+        Some(PropertyId::ReadYourWrites) => "read-your-writes".into(),
+        _ => code.to_ascii_lowercase(),
     }
 }
 
@@ -137,7 +137,7 @@ pub(crate) mod tests {
     use coordinator_engine::{
         analysis::verdict::ON_REQUEST, fault::BUDGET_KINDS, registry::ProtocolId,
     };
-    use coordinator_protocols::protocol::{Level, ProtocolFamily};
+    use coordinator_protocols::protocol::{Level, PropertyId};
 
     use super::{FIELDS, of_field, of_level, of_property, of_variant};
 
@@ -156,9 +156,9 @@ pub(crate) mod tests {
 
     #[test]
     fn every_property_has_its_concept() {
-        for property in ProtocolFamily::DECIDING.iter().flat_map(|family| family.info().properties)
-        {
-            assert!(exists(&of_property(property.id)), "{}", property.id);
+        let of_designs = [PropertyId::Always, PropertyId::Eventually];
+        for property in PropertyId::ALL.iter().filter(|it| !of_designs.contains(it)) {
+            assert!(exists(&of_property(property.code())), "{property}");
         }
         for concept in
             ON_REQUEST.map(of_property).into_iter().chain(Level::ALL.map(|it| of_level(it).into()))

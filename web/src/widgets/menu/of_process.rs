@@ -196,13 +196,10 @@ fn timers(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Vec<Entry> 
         return vec![Entry::now("fire", "Trigger a timeout", fire).unless(why)];
     }
 
-    let setup = &around.run.trace.setup;
     let fire = |timer: &coordinator_protocols::protocol::Timer| {
-        let awaits =
-            info.timers.get(usize::from(timer.kind)).map_or("something", |kind| &kind.awaits);
         let is_interrupt = info.is_interrupt(timer.kind);
         let verb = if is_interrupt { "Interrupt with" } else { "Time out waiting for" };
-        let label = format!("{verb} {}", labels::with_display_names(setup, awaits));
+        let label = format!("{verb} {}", narrate::awaited_in(&around.run.trace, timer.kind));
         Entry::now("fire", label, Fault::Fire { process: id, timer: timer.kind })
             .unless(around.busy(id))
     };
@@ -297,8 +294,7 @@ fn disk(around: &Around<'_>, id: ProcessId, view: &ProcessView) -> Vec<Entry> {
 
     let entry = |info: &FaultInfo, fault: Fault| {
         let phrase = narrate::fault(&around.run.trace.setup, scenario.info(), &fault);
-        let label =
-            labels::capitalized(&labels::with_display_names(&around.run.trace.setup, &phrase));
+        let label = labels::capitalized(&phrase);
         match info.target {
             Target::Log { .. } if !view.up => Some(Entry::now(info.id, label, fault)),
             Target::Write { .. } if view.up => Some(match next_forced_write(around, id) {

@@ -163,7 +163,6 @@ fn NodeCard(props: &NodeCardProps) -> Html {
 /// Renders the volatile state that a crash would lose or has lost.
 fn volatile(run: &Run, view: &ProcessView, lost: &VecDeque<Planned>) -> Html {
     let setup = &run.trace.setup;
-    let info = run.scenario().info();
     let plan = if view.up { &view.plan } else { lost };
     // Hide the facts while a log write is pending, because they may be out of date until it
     // completes.
@@ -171,8 +170,9 @@ fn volatile(run: &Run, view: &ProcessView, lost: &VecDeque<Planned>) -> Html {
 
     let plan = labels::plan(setup, plan.iter());
     let works: Vec<String> = view.work.iter().map(|work| labels::work_in(setup, *work)).collect();
-    let timers: Vec<String> = view.timers.iter().map(|timer| labels::timer(info, *timer)).collect();
-    let timers = labels::with_display_names(setup, &timers.join("; "));
+    let timers: Vec<String> =
+        view.timers.iter().map(|timer| labels::timer(&run.trace, *timer)).collect();
+    let timers = timers.join("; ");
     let rival = match view.rival {
         Rival::Absent => None,
         Rival::Waiting => Some("another transaction waits for its locks"),

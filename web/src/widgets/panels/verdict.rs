@@ -10,7 +10,7 @@ use coordinator_engine::{
     simulate::Repair,
     trace::RuleStatus,
 };
-use coordinator_protocols::protocol::{Decision, ProcessId};
+use coordinator_protocols::protocol::{Decision, ProcessId, PropertyId};
 use yew::prelude::*;
 
 use crate::{
@@ -57,7 +57,7 @@ fn rulings(at: &AtCursor, dispatch: &Dispatch) -> Html {
     let names = labels::names(&run.trace.setup, verdict.blocked);
     let why = html! {
         <>
-            <p>{ reason(at, &verdict.blocked_why, dispatch) }</p>
+            <p>{ with_steps(&verdict.blocked_why, dispatch) }</p>
             { details(at, dispatch) }
         </>
     };
@@ -79,10 +79,10 @@ fn rulings(at: &AtCursor, dispatch: &Dispatch) -> Html {
             </p>
             <ul class="rulings">
                 // Violated properties come first.
-                { for violated.into_iter().map(|property| ruling(at, property, dispatch)) }
+                { for violated.into_iter().map(|property| ruling(property, dispatch)) }
                 { Promise::of(&run.trace.setup).map(|promise| unpromised(at, promise, dispatch)) }
                 if verdict.blocked.is_empty() {
-                    { for others.into_iter().map(|property| ruling(at, property, dispatch)) }
+                    { for others.into_iter().map(|property| ruling(property, dispatch)) }
                     { entry("holds", Icon::Check, html! {
                         <>{ "No process is " }{ term("blocking", "blocked") }</>
                     }, why) }
@@ -90,7 +90,7 @@ fn rulings(at: &AtCursor, dispatch: &Dispatch) -> Html {
                     { entry("blocked", Icon::Warning, html! {
                         <>{ term("blocking", "Blocked") }{ ": " }{ names }</>
                     }, why) }
-                    { for others.into_iter().map(|property| ruling(at, property, dispatch)) }
+                    { for others.into_iter().map(|property| ruling(property, dispatch)) }
                 }
             </ul>
             { decisions(at) }
@@ -105,7 +105,7 @@ fn unpromised(at: &AtCursor, promise: Promise, dispatch: &Dispatch) -> Html {
     violated.retain(|property| property.ruling == Ruling::Violated);
     // Every anomaly also violates SER, which says less.
     if violated.len() > 1 {
-        violated.retain(|property| property.id != "SER");
+        violated.retain(|property| property.key != PropertyId::Serialisability);
     }
 
     let occurred = |property: &Property| {
@@ -117,7 +117,7 @@ fn unpromised(at: &AtCursor, promise: Promise, dispatch: &Dispatch) -> Html {
                 <span class="ruling-word">{ "in this run" }</span>
             </>
         };
-        let why = html! { <p>{ reason(at, &property.why, dispatch) }</p> };
+        let why = html! { <p>{ with_steps(&property.why, dispatch) }</p> };
         entry("violated", Icon::Cross, heading, why)
     };
 
@@ -151,13 +151,7 @@ fn unpromised(at: &AtCursor, promise: Promise, dispatch: &Dispatch) -> Html {
     }
 }
 
-/// Renders a sentence of the verdict. The core writes these with short names, as the command line
-/// prints them.
-fn reason(at: &AtCursor, sentence: &str, dispatch: &Dispatch) -> Html {
-    with_steps(&labels::with_display_names(&at.run.trace.setup, sentence), dispatch)
-}
-
-fn ruling(at: &AtCursor, property: &Property, dispatch: &Dispatch) -> Html {
+fn ruling(property: &Property, dispatch: &Dispatch) -> Html {
     let (class, shape) = match property.ruling {
         Ruling::Holds => ("holds", Icon::Check),
         Ruling::Violated => ("violated", Icon::Cross),
@@ -178,7 +172,7 @@ fn ruling(at: &AtCursor, property: &Property, dispatch: &Dispatch) -> Html {
             </span>
         </>
     };
-    entry(class, shape, heading, html! { <p>{ reason(at, &property.why, dispatch) }</p> })
+    entry(class, shape, heading, html! { <p>{ with_steps(&property.why, dispatch) }</p> })
 }
 
 fn entry(class: &'static str, shape: Icon, heading: Html, why: Html) -> Html {
@@ -220,7 +214,7 @@ fn details(at: &AtCursor, dispatch: &Dispatch) -> Html {
         <>
             <ul class="why-in-doubt">
                 for sentence in &sentences {
-                    <li>{ reason(at, sentence, dispatch) }</li>
+                    <li>{ with_steps(sentence, dispatch) }</li>
                 }
             </ul>
             if repairs.is_empty() {

@@ -3,7 +3,12 @@
 use coordinator_engine::{
     analysis::verdict::Ruling, event::Planned, snapshot::Rival, trace::TallyKind,
 };
-use coordinator_protocols::protocol::{Decision, OutcomeStatus, ProcessId, ProtocolFamily, Role};
+use coordinator_protocols::{
+    protocol::{
+        Decision, OutcomeStatus, ProcessId, PropertyId, ProtocolFamily, Role, StateMeaning,
+    },
+    vocabulary::commit::Keyword,
+};
 
 use super::{
     Input, acceptors,
@@ -77,7 +82,10 @@ impl NodeModel {
 
         if has_taken_over(at, id) {
             let round = round(at, id).filter(|_| tone == Tone::InDoubt);
-            state = format!("took over, {}", round.unwrap_or_else(|| brief(tone, &state, density)));
+            state = format!(
+                "took over, {}",
+                round.unwrap_or_else(|| brief(tone, view.up, &state, density))
+            );
         }
 
         let is_named_by_role = setup.display_name(id).eq_ignore_ascii_case(setup.role_name(id));
@@ -242,33 +250,18 @@ fn state(at: &AtCursor, id: ProcessId, density: Density) -> (Tone, String) {
     let roomy = density == Density::Full;
     let scenario = at.run.scenario();
     let view = &at.snapshot.processes[id.index()];
-    let leads = at.run.trace.setup.processes[id.index()].role.leads();
+    let role = at.run.trace.setup.processes[id.index()].role;
 
     // The author of a program knows its states by their own names.
     let is_own = scenario.program.as_ref().is_some_and(|program| program.workflow().is_none());
-    let only_asks = view.status.facts.iter().any(|fact| fact.name == "recovered");
-    let name = match &*view.status.state {
-        name if is_own => name.into(),
-        _ if only_asks => "asking".into(),
-        "INITIAL" if leads => "expecting".into(),
-        "INITIAL" | "PREPARING" => "working".into(),
-        // A database that has voted READ keeps no record, and decides nothing.
-        "ABORTED" if view.status.outcome_status == OutcomeStatus::NotInvolved => "no record".into(),
-        "DONE" if scenario.info().family == ProtocolFamily::AtomicCommit => "finished".into(),
-        "RESTARTING" => "recovering".into(),
-        "READY" | "W" if view.status.outcome_status == OutcomeStatus::InDoubt => "prepared".into(),
-        "PRECOMMITTED" | "PRECOMMIT" | "PC" => "pre-committed".into(),
-        "PA" => "pre-aborted".into(),
-        "WAIT" | "VOTING" if roomy => {
+    let meaning = (scenario.info().meaning)(role, &view.status);
+    let name = match meaning {
+        _ if is_own => view.status.state.to_string(),
+        Some(StateMeaning::CollectingVotes) if roomy => {
             format!("waiting for {}", last_voter(at, id).unwrap_or("votes"))
         }
-        "UNKNOWN" => "no record".into(),
-        "WAIT" | "VOTING" => "waiting".into(),
-        "STANDBY" | "SUPERSEDED" => "idle".into(),
-        "END" => "finished".into(),
-        "TOMBSTONE" => "cancelled".into(),
-        "DEAD LETTER" => "parked".into(),
-        name => name.to_ascii_lowercase(),
+        Some(meaning) => word(meaning).into(),
+        None => view.status.state.to_ascii_lowercase(),
     };
     let qualified = |word: &str| {
         if roomy && !name.eq_ignore_ascii_case(word) {
@@ -287,7 +280,9 @@ fn state(at: &AtCursor, id: ProcessId, density: Density) -> (Tone, String) {
         (_, Some(votes)) => {
             (Tone::Active, if roomy { format!("votes held: {votes}") } else { votes })
         }
-        (OutcomeStatus::InDoubt, _) if name == "prepared" || is_own => {
+        (OutcomeStatus::InDoubt, _)
+            if matches!(meaning, Some(StateMeaning::Prepared)) || is_own =>
+        {
             (Tone::InDoubt, qualified("in doubt"))
         }
         (OutcomeStatus::InDoubt, _) => {
@@ -297,9 +292,29 @@ fn state(at: &AtCursor, id: ProcessId, density: Density) -> (Tone, String) {
             let tone = if decision == Decision::Commit { Tone::Committed } else { Tone::Aborted };
             (tone, scenario.info().past_tense(decision).into())
         }
-        (OutcomeStatus::Undecided, _) if leads && name == "parked" => (Tone::InDoubt, name),
-        (OutcomeStatus::Undecided, _) if leads => (Tone::Active, name),
+        (OutcomeStatus::Undecided, _) if meaning == Some(StateMeaning::Parked) => {
+            (Tone::InDoubt, name)
+        }
+        (OutcomeStatus::Undecided, _) if role.leads() => (Tone::Active, name),
         _ => (Tone::Idle, name),
+    }
+}
+
+const fn word(meaning: StateMeaning) -> &'static str {
+    match meaning {
+        StateMeaning::Expecting => "expecting",
+        StateMeaning::Working => "working",
+        StateMeaning::CollectingVotes => "waiting",
+        StateMeaning::Prepared => "prepared",
+        StateMeaning::PreCommitted => "pre-committed",
+        StateMeaning::PreAborted => "pre-aborted",
+        StateMeaning::Asking => "asking",
+        StateMeaning::Recovering => "recovering",
+        StateMeaning::Idle => "idle",
+        StateMeaning::NoRecord => "no record",
+        StateMeaning::Finished => "finished",
+        StateMeaning::Cancelled => "cancelled",
+        StateMeaning::Parked => "parked",
     }
 }
 
@@ -313,11 +328,11 @@ fn round(at: &AtCursor, id: ProcessId) -> Option<&'static str> {
 }
 
 /// Returns as much of a state as fits after “took over”.
-fn brief(tone: Tone, state: &str, density: Density) -> &str {
+fn brief(tone: Tone, is_up: bool, state: &str, density: Density) -> &str {
     match tone {
         Tone::InDoubt => "in doubt",
         _ if density == Density::Full => state,
-        _ if state.ends_with("crashed") => "crashed",
+        _ if !is_up => "crashed",
         _ => state.split(',').next().unwrap_or_default(),
     }
 }
@@ -331,10 +346,10 @@ fn has_taken_over(at: &AtCursor, id: ProcessId) -> bool {
     }
 
     let sent = trace.messages.iter().take_while(|message| message.sent_in < at.cursor);
-    let names = sent.filter(|message| message.from == id).map(|message| &*message.name);
+    let own = sent.filter(|message| message.from == id).filter_map(|it| Keyword::of(&it.name));
     let is_about_state =
-        |name: &&str| name.starts_with("STATE") || matches!(*name, "UNCERTAIN" | "PRE-COMMITTED");
-    names.filter(is_about_state).last() == Some("STATE-REQ")
+        |it: &Keyword| matches!(it, Keyword::Poll | Keyword::Uncertain | Keyword::State);
+    own.filter(is_about_state).last() == Some(Keyword::Poll)
 }
 
 /// Returns the name of the only participant whose vote a process still lacks.
@@ -361,7 +376,9 @@ fn harm(at: &AtCursor, id: ProcessId) -> Option<String> {
 
     // In a disagreement, a commit is marked if the votes did not allow it. Otherwise an abort is,
     // because it leaves the order incomplete.
-    let lacks_votes = verdict.property("AC3").is_some_and(|ac3| ac3.ruling == Ruling::Violated);
+    let lacks_votes = verdict
+        .property(PropertyId::CommitValidity)
+        .is_some_and(|ac3| ac3.ruling == Ruling::Violated);
     let (marked, opposite, words) = if lacks_votes {
         (Decision::Commit, Decision::Abort, "committed, disagrees")
     } else {

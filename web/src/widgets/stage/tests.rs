@@ -96,7 +96,7 @@ fn is_avoided(run: &Run, word: &str) -> bool {
     let is_mistake = word.strip_prefix('M').is_some_and(|number| number.parse::<u8>().is_ok());
 
     is_mistake
-        || properties.iter().any(|property| property.id == word)
+        || properties.iter().any(|property| property.id.code() == word)
         || ["save", "saves", "saved", "saving", "unsaved"].contains(&&*word.to_lowercase())
 }
 

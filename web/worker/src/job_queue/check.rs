@@ -1,17 +1,12 @@
 //! Runs a model check, and reports each smaller case as soon as it is answered.
 
 use coordinator_checker::Progress;
-use coordinator_engine::scenario::Link;
 use coordinator_explain::{
     job::{Job, JobBuilder},
-    report::{NoteKind, NoteReport, SearchResult},
+    report::SearchResult,
 };
 
-use super::{
-    SLICE, Work,
-    minimise::{minimise, minimise_case},
-    parse_scenario, programs,
-};
+use super::{SLICE, Work, parse_scenario, programs};
 use crate::messages::{Checked, Figures, Reply, request};
 
 /// A job that searches every schedule.
@@ -31,32 +26,13 @@ impl Checking {
     /// finished.
     fn reply(&mut self, figures: Figures) -> Option<Reply<request::Check>> {
         let Self { job, reported_cases } = self;
-        let (query, mut cases) = (job.query(), job.smaller_cases());
-        if cases.len() > *reported_cases {
-            *reported_cases = cases.len();
-            for case in &mut cases {
-                minimise_case(case, query);
-            }
-            return Some(Reply::Partial(cases));
+        if job.smaller_case_count() > *reported_cases {
+            *reported_cases = job.smaller_case_count();
+            return Some(Reply::Partial(job.smaller_cases()));
         }
 
-        let mut report = job.is_finished().then(|| job.report())?;
-        minimise(&mut report.check, query);
-        let verdict = report.verdict(query, false);
-        let mut checked = Checked::new(report, verdict, figures);
-
-        // The notes on a counterexample name its steps, which minimising has changed.
-        if let Some(Ok(link)) = checked.report.link.as_deref().map(Link::parse) {
-            let notes = &mut checked.notes;
-            notes.retain(|it| !matches!(it.kind, NoteKind::TimerOrder | NoteKind::FalseSuspicion));
-            notes.extend(NoteReport::of_counterexample(query, &link.scenario));
-        }
-
-        // The page has a field in place of the command line's flag.
-        for bound in &mut checked.bounds {
-            bound.value = bound.value.replace("use --participants ", "set N to ");
-        }
-
+        let query = job.query();
+        let mut checked = job.is_finished().then(|| Checked::of(job, figures))?;
         if let Some(program) = query.scenario.program.as_ref()
             && checked.report.result == SearchResult::None
         {
@@ -74,7 +50,7 @@ impl Work for Checking {
     fn advance(
         &mut self,
         figures: &mut Figures,
-        age: &dyn Fn() -> f64,
+        age: &dyn Fn() -> u64,
     ) -> Option<Reply<request::Check>> {
         self.job.advance(SLICE);
         let progress = self.job.progress();
@@ -102,7 +78,6 @@ impl Work for Checking {
             }
         };
 
-        let verdict = report.verdict(self.job.query(), false);
-        Reply::Done(Checked::new(report, verdict, figures))
+        Reply::Done(Checked::of(&self.job, figures))
     }
 }

@@ -6,6 +6,7 @@ use coordinator_engine::{
         writes::{Need, WriteSearch},
     },
     program::{Program, Reached, SetupExt},
+    scenario::Audience,
 };
 use coordinator_explain::report::WritesReport;
 use coordinator_lab::Span;
@@ -48,7 +49,7 @@ impl Judging {
         let request::Judge { text, checks, mistakes } = request;
         let program = Program::parse(&text)
             .map_err(|errors| errors.first().map_or_else(String::new, ToString::to_string))?;
-        let search = StageSearch::new(&program, &checks)?;
+        let search = StageSearch::new(&program, &checks, Audience::Page)?;
         Ok(Self { program, mistakes, search })
     }
 }
@@ -59,7 +60,7 @@ impl Work for Judging {
     fn advance(
         &mut self,
         figures: &mut Figures,
-        _: &dyn Fn() -> f64,
+        _: &dyn Fn() -> u64,
     ) -> Option<Reply<request::Judge>> {
         let result = self.search.advance(SLICE);
         *figures = Figures::of_states(self.search.states());
@@ -102,7 +103,7 @@ impl Work for Weighing {
     fn advance(
         &mut self,
         figures: &mut Figures,
-        _: &dyn Fn() -> f64,
+        _: &dyn Fn() -> u64,
     ) -> Option<Reply<request::Writes>> {
         let result = self.search.advance(SLICE);
         *figures = Figures::of_states(self.search.states());

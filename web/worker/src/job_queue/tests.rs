@@ -23,6 +23,7 @@ use crate::{
     messages::{Checked, Remark},
 };
 
+mod agreement;
 mod notes;
 mod reductions;
 

@@ -13,7 +13,7 @@ pub(crate) trait Work: 'static {
     fn advance(
         &mut self,
         figures: &mut Figures,
-        age: &dyn Fn() -> f64,
+        age: &dyn Fn() -> u64,
     ) -> Option<Reply<Self::Request>>;
 
     /// Returns the results to send in place of the next progress reply, if any.
@@ -33,14 +33,14 @@ pub(crate) trait Work: 'static {
 /// Any [`Work`], with encoded replies. A `match` on the kinds would link the code of all of them
 /// into every worker.
 pub(super) trait AnyWork {
-    fn advance(&mut self, figures: &mut Figures, age: &dyn Fn() -> f64) -> Option<AnyReply>;
+    fn advance(&mut self, figures: &mut Figures, age: &dyn Fn() -> u64) -> Option<AnyReply>;
     fn news(&mut self) -> Option<AnyReply>;
     fn stopped(&self, figures: Figures) -> AnyReply;
     fn finish(self: Box<Self>, queue: &mut JobQueue);
 }
 
 impl<W: Work> AnyWork for W {
-    fn advance(&mut self, figures: &mut Figures, age: &dyn Fn() -> f64) -> Option<AnyReply> {
+    fn advance(&mut self, figures: &mut Figures, age: &dyn Fn() -> u64) -> Option<AnyReply> {
         Work::advance(self, figures, age).map(Reply::encode)
     }
 

@@ -4,7 +4,7 @@ use alloc::{borrow::Cow, format, string::String};
 
 use crate::{
     program::{Program, SetupExt},
-    scenario::phrases::{self, awaited},
+    scenario::phrases::{self, Names, awaited},
     trace::Trace,
 };
 
@@ -19,17 +19,7 @@ pub fn timeout_in(trace: &Trace, timer: u8) -> String {
     }
 }
 
-/// Returns the event that a timer waits for. The timers of a built-in store end with a client's
-/// short name, which files need and which this replaces with its display name.
+/// Returns the event that a timer waits for, with display names.
 pub fn awaited_in(trace: &Trace, timer: u8) -> Cow<'_, str> {
-    let setup = &trace.setup;
-    let awaited = awaited(trace.scenario.info(), timer);
-
-    if setup.is_built_in()
-        && let Some((rest, last)) = awaited.rsplit_once(' ')
-        && let Some(client) = setup.ids().find(|id| setup.name(*id) == last)
-    {
-        return Cow::Owned(format!("{rest} {}", setup.display_name(client)));
-    }
-    Cow::Borrowed(awaited)
+    phrases::awaited_by_name(Names { setup: &trace.setup, info: trace.scenario.info() }, timer)
 }

@@ -61,7 +61,7 @@ impl Bound {
     pub(super) fn clause(self, trace: &Trace) -> String {
         format!(
             "{} stopped at the limit set by the option “{}”; a real implementation would keep trying",
-            trace.setup.name(self.process),
+            trace.setup.display_name(self.process),
             self.option.name,
         )
     }

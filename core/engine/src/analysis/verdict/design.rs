@@ -59,7 +59,7 @@ pub fn undecided_because(trace: &Trace) -> String {
     let down = trace.setup.ids().find(|id| !last.processes[id.index()].up);
     let why = match (down, trace.end) {
         (_, End::StepLimit) => "the run was cut off",
-        (Some(id), _) => &format!("{} is still down", trace.setup.name(id)),
+        (Some(id), _) => &format!("{} is still down", trace.setup.display_name(id)),
         _ if !last.cuts.is_empty() => "the network is still cut",
         (_, End::Quiet) => "the run stopped when another rule broke",
         (_, End::Patience | End::Endless) => {
@@ -91,7 +91,7 @@ pub(super) fn violated(trace: &Trace, cursor: u32) -> Option<PropertySet> {
 
 fn property(PropertyInfo { id, name }: PropertyInfo, ruling: Ruling, why: String) -> Property {
     let reason = Reason::Stated(ruling, why.clone().into());
-    Property { id, name, ruling, reason, why }
+    Property { key: id, id: id.code(), name, ruling, reason, why }
 }
 
 /// Describes a rule with the values that it reads, at the cursor or where it broke.

@@ -285,7 +285,7 @@ impl Monitor {
     /// Returns the id of the first property that is violated whatever happens later.
     pub fn broken(&self, setup: &Setup) -> Option<&'static str> {
         let first = self.violated(setup).trailing_zeros() as usize;
-        self.properties().get(first).map(|(info, _)| info.id)
+        self.properties().get(first).map(|(info, _)| info.id.code())
     }
 
     /// Discards all observations except votes, decisions and failures. Affects only atomic

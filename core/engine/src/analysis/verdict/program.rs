@@ -2,13 +2,13 @@
 
 use alloc::{format, string::String};
 
-use coordinator_protocols::protocol::{Fact, FactValue, Note, ProcessId, PropertyInfo};
+use coordinator_protocols::protocol::{Fact, FactValue, Note, ProcessId, PropertyId, PropertyInfo};
 
 use super::Ruling;
 use crate::{event::Event, trace::Trace};
 
 pub(crate) const RUNS: PropertyInfo =
-    PropertyInfo { id: "RUNS", name: "the program runs without failing" };
+    PropertyInfo { id: PropertyId::Runs, name: "the program runs without failing" };
 
 /// The result of checking a Lab program for runtime errors. Steps are counted from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -44,7 +44,7 @@ impl ProgramReason {
         match self {
             Self::Runs => "No process has had a runtime error.".into(),
             Self::Broken { process, step, line, column, why } => {
-                let name = trace.setup.name(*process);
+                let name = trace.setup.display_name(*process);
                 let step = step + 1;
                 let comma = if *line == 0 { "" } else { "," };
                 let failure = failure(trace, *process, (*line, *column), why);

@@ -17,7 +17,8 @@ pub(super) fn verdict(trace: &Trace, cursor: u32, ids: &[&str]) -> Verdict {
     };
 
     let to_property = |((info, _), reason): ((PropertyInfo, _), Reason)| Property {
-        id: info.id,
+        key: info.id,
+        id: info.id.code(),
         name: info.name,
         ruling: reason.ruling(),
         why: reason.sentence(trace),

@@ -8,15 +8,11 @@
 //! moment report it. They may also report it when the two sides were true at different times, so a
 //! report is only a suspicion, to be confirmed by the simulator.
 
-use coordinator_protocols::protocol::{ProtocolFamily, Role};
+use alloc::vec::Vec;
+
+use coordinator_protocols::protocol::{PropertyId, Role};
 
 use super::{BlindSpots, Monitor, PropertySet};
-
-// Without this, a new rule that compares processes would be proved without ever being checked.
-const _: () = assert!(
-    ProtocolFamily::AtomicCommit.info().properties.len() == 8,
-    "if the new property compares different processes, add it to `Conflicts`; then update this number"
-);
 
 /// The facts about one or more processes on which the safety of atomic commitment depends.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -84,25 +80,44 @@ impl Summary {
 }
 
 /// The pairs of facts that violate a property.
-#[derive(Clone, Copy)]
-pub(crate) struct Conflicts([(u16, PropertySet); 4]);
+#[derive(Clone)]
+pub(crate) struct Conflicts(Vec<(u16, PropertySet)>);
+
+/// Returns the pairs of facts about different processes that violate a property. A rule that
+/// compares processes and has none would be proved without ever being checked.
+#[expect(clippy::enum_glob_use, clippy::match_same_arms, reason = "every property is listed")]
+const fn conflicts(id: PropertyId) -> &'static [u16] {
+    use PropertyId::*;
+    match id {
+        Agreement => &[Summary::COMMITTED | Summary::ABORTED],
+        CommitValidity => &[Summary::COMMITTED | Summary::LACKS_VOTE],
+        Forgetting => &[
+            Summary::FORGOT | Summary::IN_DOUBT,
+            Summary::LEADER_FORGOT | Summary::RELIES_ON_LEADER,
+        ],
+        // One process can violate these by itself, or they are not about safety.
+        Runs | Stability | NonTriviality | Termination | Isolation | Release => &[],
+        // No protocol of atomic commitment has these.
+        Serialisability | NoDirtyRead | ReadYourWrites | Durability | NoUncommittedRead
+        | NoLostUpdate | NoReadSkew | NoWriteSkew | AllOrNone | AtMostOnce | ReverseOrder
+        | NoLateStep | SagaTermination | SagaStability | TruthfulRecords | NoNeedlessRollback
+        | Always | Eventually => &[],
+    }
+}
 
 impl Conflicts {
     /// Returns the conflicts, with properties numbered as in `monitor`.
     pub(crate) fn of(monitor: &Monitor) -> Self {
-        let properties = monitor.properties();
-        let set = |id| properties.iter().position(|it| it.0.id == id).map_or(0, |bit| 1 << bit);
-        Self([
-            (Summary::COMMITTED | Summary::ABORTED, set("AC1")),
-            (Summary::COMMITTED | Summary::LACKS_VOTE, set("AC3")),
-            (Summary::FORGOT | Summary::IN_DOUBT, set("FORGET")),
-            (Summary::LEADER_FORGOT | Summary::RELIES_ON_LEADER, set("FORGET")),
-        ])
+        let properties = monitor.properties().into_iter().zip(0..);
+        let pairs = properties.flat_map(|((info, _), bit)| {
+            conflicts(info.id).iter().map(move |pair| (*pair, 1 << bit))
+        });
+        Self(pairs.collect())
     }
 
     /// Returns the properties that may be violated, given the union of the summaries of all
     /// processes.
-    pub(crate) fn suspected(self, all: Summary) -> PropertySet {
+    pub(crate) fn suspected(&self, all: Summary) -> PropertySet {
         let conflicts = self.0.iter().filter(|(pair, _)| all.facts & pair == *pair);
         conflicts.fold(all.violated, |set, (_, property)| set | property)
     }

@@ -61,14 +61,14 @@ impl Failure {
         };
 
         let of_example = |mistake: &'static MistakeInfo| {
-            let example =
-                Draft { options: given.options, ..entry(mistake.scenario)?.scenario().draft() };
+            let example = entry(mistake.scenario)?.scenario().draft();
+            let example = Draft { options: given.options, audience: given.audience, ..example };
             let mut smaller = example.clone();
             smaller.votes.truncate(given.votes.len());
             [smaller, example].into_iter().find_map(|draft| {
                 let draft = Some(draft).filter(|draft| draft.protocol == given.protocol)?;
                 let failure = replay(draft.build().ok()?, Source::Example(mistake.id))?;
-                let breaks = Target::Properties([mistake.breaks].into());
+                let breaks = Target::Properties([mistake.breaks.code()].into());
                 Witness::of(&breaks, failure.run.scenario.clone(), 0).property.map(|_| failure)
             })
         };
@@ -128,7 +128,7 @@ impl Failure {
     pub(super) fn larger_case(&self) -> Option<Scenario> {
         let violation = |it: &Scenario| Witness::of(&Target::Violated, it.clone(), 0).property;
         let given = self.query.scenario.undisturbed();
-        if self.run.property != Some(RUNS.id) || violation(&given) != Some(RUNS.id) {
+        if self.run.property != Some(RUNS.id.code()) || violation(&given) != Some(RUNS.id.code()) {
             return None;
         }
 

@@ -89,38 +89,44 @@ impl Condition {
 
         match self {
             Self::EverybodyKnows => {
-                (format!("All know the outcome: {}.", setup.names(knowing)), knowing)
+                (format!("All know the outcome: {}.", setup.display_names(knowing)), knowing)
             }
             Self::NobodyKnows => (
-                format!("In doubt: {}. No live process knows the outcome.", setup.names(doubting)),
+                format!(
+                    "In doubt: {}. No live process knows the outcome.",
+                    setup.display_names(doubting)
+                ),
                 doubting,
             ),
             Self::OneKnows => (
                 format!(
                     "{} knows the outcome. In doubt: {}.",
-                    setup.names(knowing),
-                    setup.names(doubting)
+                    setup.display_names(knowing),
+                    setup.display_names(doubting)
                 ),
                 knowing,
             ),
             Self::Split => {
                 let [commit, abort] = [Decision::Commit, Decision::Abort].map(decided);
-                let why =
-                    format!("Committed: {}. Aborted: {}.", setup.names(commit), setup.names(abort));
+                let why = format!(
+                    "Committed: {}. Aborted: {}.",
+                    setup.display_names(commit),
+                    setup.display_names(abort)
+                );
                 (why, knowing)
             }
             Self::LockedOut => {
                 let holding = those(&|it| it.locks);
                 let why = format!(
                     "Holding locks: {}. Down: {}.",
-                    setup.names(holding),
-                    setup.names(setup.leaders())
+                    setup.display_names(holding),
+                    setup.display_names(setup.leaders())
                 );
                 (why, holding)
             }
             Self::State(name) => {
                 let there = those(&|it| it.state == *name);
-                (format!("In state {name}: {}.", setup.names(there)), there)
+                (format!("In state {name}: {}.", setup.display_names(there)), there)
             }
         }
     }

@@ -12,6 +12,7 @@ use coordinator_engine::{
     scenario::{Draft, Scenario},
     trace::Trace,
 };
+use coordinator_protocols::protocol::PropertyId;
 use serde::Serialize;
 
 use super::safeguard::Safeguard;
@@ -400,17 +401,19 @@ fn guarantee(broken: &Trace, property: &Property) -> Option<&'static str> {
         return Some("no compensation is skipped");
     }
 
-    Some(match property.id {
-        "AC1" => "nobody disagrees",
-        "AC2" | "S6" => "the outcome never changes",
-        "ISO" | "DIRTY" => "nobody else uses its unfinished changes",
-        "SER" => "the result is as if they ran one at a time",
-        "FORGET" => "the decision is kept for as long as it is needed",
-        "RELEASE" => "everything that it held is released",
-        "S1" => "nothing is left half done",
-        "S2" => "nothing takes effect twice",
-        "S3" => "steps are undone in reverse order",
-        "S4" => "no step takes effect after its compensation",
+    Some(match property.key {
+        PropertyId::Agreement => "nobody disagrees",
+        PropertyId::Stability | PropertyId::SagaStability => "the outcome never changes",
+        PropertyId::Isolation | PropertyId::NoDirtyRead => {
+            "nobody else uses its unfinished changes"
+        }
+        PropertyId::Serialisability => "the result is as if they ran one at a time",
+        PropertyId::Forgetting => "the decision is kept for as long as it is needed",
+        PropertyId::Release => "everything that it held is released",
+        PropertyId::AllOrNone => "nothing is left half done",
+        PropertyId::AtMostOnce => "nothing takes effect twice",
+        PropertyId::ReverseOrder => "steps are undone in reverse order",
+        PropertyId::NoLateStep => "no step takes effect after its compensation",
         _ => return None,
     })
 }

@@ -12,7 +12,7 @@ use coordinator_engine::{
     program::{Program, SetupExt},
 };
 use coordinator_protocols::protocol::{
-    Note, OutcomeStatus, Phase, ProcessId, Purpose, UserProgram, Work, WorkOutcome,
+    Note, OutcomeStatus, Phase, ProcessId, PropertyId, Purpose, UserProgram, Work, WorkOutcome,
 };
 
 use super::suspects::{Run, is_first_yes};
@@ -72,7 +72,7 @@ impl Run<'_> {
 
         // The verdict of this explanation may lack the violations that nobody asked about.
         let at_split = Verdict::at(self.trace, commit.1.max(abort.1) + 1);
-        match at_split.property("FORGET")?.reason {
+        match at_split.property(PropertyId::Forgetting)?.reason {
             Reason::AtomicCommit(Commit::ForgottenInDoubt { step, .. }) => self.at(step),
             _ => None,
         }

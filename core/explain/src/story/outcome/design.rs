@@ -49,7 +49,7 @@ impl<'a> DesignNarrator<'a> {
 
         let broken = run.explained(|index| {
             let rule = &design.rules()[index];
-            let property = DESIGN_RULES[usize::from(rule.kind != RuleKind::Always)].id;
+            let property = DESIGN_RULES[usize::from(rule.kind != RuleKind::Always)].id.code();
             asked.contains(&&*rule.name) || asked.contains(&property)
         });
         Some(Self { trace, design, run, acts, steps, broken })

@@ -41,6 +41,8 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
             set: &[("isolation", Isolation::Snapshot as u8)],
         },
     ],
+    interrupts: LOCKING.interrupts,
+    meaning: LOCKING.meaning,
     mistakes: Mistake::CATALOGUE,
     check: |options, _| Config::of(options).check(),
     timers: super::Wait::TABLE,

@@ -36,7 +36,7 @@ mistakes! {
         choice: "no-read-wait",
         name: "Read the old version while a writer is prepared",
         about: "A snapshot read does not wait for a prepared writer that may precede it.",
-        breaks: "READ-SKEW",
+        breaks: NoReadSkew,
         scenario: "kv-no-read-wait",
     }
 }

@@ -4,6 +4,7 @@ use alloc::{format, string::String, vec, vec::Vec};
 
 use super::{Clause, first_retriable, wrong};
 use crate::{
+    protocol::PropertyId,
     saga_orchestrated::{Config, Wait, options::Mistake},
     vocabulary::sheet::{
         Line,
@@ -165,7 +166,7 @@ fn undoing(config: Config) -> Vec<Line> {
             .offers(limits.into_iter().map(|dead_letter| Config { dead_letter, ..config }))
             .gives_up_if(
                 parks(config),
-                "S1",
+                PropertyId::AllOrNone.code(),
                 "The order can stay half done, with anything that it holds, until an operator \
                  requests the remaining undos.",
             )

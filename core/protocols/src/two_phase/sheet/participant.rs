@@ -4,7 +4,7 @@ use alloc::{format, string::String, vec, vec::Vec};
 
 use super::{Clause, Sheet};
 use crate::{
-    protocol::{Decision, Initiator},
+    protocol::{Decision, Initiator, PropertyId},
     two_phase::{
         Config, Wait,
         mistakes::Mistake,
@@ -160,7 +160,7 @@ impl Sheet {
             )
             .gives_up_if(
                 config.termination == Termination::Nobody && alone.is_empty(),
-                "AC5",
+                PropertyId::Termination.code(),
                 "A database can wait forever, even after Checkout restarts. XA prevents that \
                  with a recovery scan, which this model lacks.",
             )

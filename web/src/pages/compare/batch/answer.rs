@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use coordinator_engine::analysis::verdict::Promise;
 use coordinator_explain::batch::{Fate, Group, headline};
-use coordinator_protocols::protocol::{Ended, ProtocolFamily};
+use coordinator_protocols::protocol::{Ended, PropertyId, ProtocolFamily};
 use yew::prelude::*;
 
 use super::state::{Counted, Counts};
@@ -129,8 +129,8 @@ fn meaning(fate: Fate, protocols: &[Counted]) -> Option<String> {
 }
 
 fn violations(protocol: &Counted) -> impl Iterator<Item = String> {
-    protocol.statistics.tally.violated.keys().filter_map(|id| match &**id {
-        "AC1" => Some("one process commits, and another aborts".into()),
+    protocol.statistics.tally.violated.keys().filter_map(|id| match PropertyId::of_code(id) {
+        Some(PropertyId::Agreement) => Some("one process commits, and another aborts".into()),
         _ => Some(format!("{} is violated", protocol.runs.property_title(id)?)),
     })
 }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_engine::{analysis::narrate, fault::Nature};
+use coordinator_engine::{analysis::narrate, fault::Nature, simulate::simulate};
 use coordinator_explain::compare::FaultFate;
 use coordinator_protocols::num::bounded;
 use yew::Reducible;
@@ -10,7 +10,7 @@ use yew::Reducible;
 use super::{Pane, State};
 use crate::{
     pages::compare::name_of,
-    routes::compare::lineup::Lineup,
+    routes::compare::lineup::{Dropped, Lineup},
     run::{
         model::{fault_label::fault_label, run::Run},
         store::{
@@ -24,16 +24,19 @@ use crate::{
 const MOST_UNDONE: usize = 100;
 
 /// The faults that a change has dropped, or the sentence with which it is refused.
-type Changed = Result<Vec<String>, String>;
+type Changed = Result<Vec<Dropped>, String>;
+
+/// Returns the label that a dropped fault had on its chip.
+fn chip_words(Dropped { origin, place }: &Dropped) -> String {
+    fault_label(&simulate(origin), &origin.interventions[*place].fault)
+}
 
 impl State {
     /// Edits the lineup and records the change for undo.
     pub(super) fn change(&mut self, change: impl FnOnce(&mut Lineup) -> Changed) {
         let mut next = (*self.lineup).clone();
         let lost = match change(&mut next) {
-            Ok(lost) => {
-                lost.iter().map(|words| self.chip_words(words)).collect::<Vec<_>>().join("; ")
-            }
+            Ok(lost) => lost.iter().map(chip_words).collect::<Vec<_>>().join("; "),
             Err(why) => {
                 self.notice = Some(Notice::that_stays(why));
                 return;
@@ -61,17 +64,6 @@ impl State {
             );
             self.notice = Some(Notice::that_stays(words));
         }
-    }
-
-    /// Returns the label on the chip of the fault that a line of a scenario describes.
-    fn chip_words(&self, line: &str) -> String {
-        let label = self.panes.iter().find_map(|pane| {
-            let trace = &pane.state.run.trace;
-            let phrase = |fault| narrate::fault(&trace.setup, trace.scenario.info(), fault);
-            let mut faults = trace.scenario.interventions.iter().map(|listed| &listed.fault);
-            Some(fault_label(trace, faults.find(|fault| line.ends_with(&phrase(*fault)))?))
-        });
-        label.unwrap_or_else(|| self.with_display_names(line))
     }
 
     /// Updates the runs after the lineup changed from `before`.

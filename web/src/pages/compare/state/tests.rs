@@ -192,7 +192,8 @@ fn without_an_author_it_is_called_by_its_faults_that_happen_in_the_names_of_the_
 #[test]
 fn the_listed_faults_have_the_names_of_the_pictures() {
     let state = open("#/compare/2pc-coordinator-crash,saga-orchestrated,saga-choreographed");
-    let words: Vec<_> = state.panes.iter().map(|pane| pane.fault_words[0].as_str()).collect();
+    let words: Vec<_> =
+        state.panes.iter().map(|pane| pane.under.faults[0].words.as_str()).collect();
     let before_write = "just before Checkout's 1st log write: crash Checkout";
     let at_charge = "once the 1st Charge from Checkout to Payment is in flight: crash Checkout";
     assert_eq!(words, [before_write, at_charge, before_write]);

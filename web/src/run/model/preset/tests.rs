@@ -1,26 +1,27 @@
+use coordinator_checker::CheckVerdict;
 use coordinator_engine::{
-    analysis::verdict::Promise,
+    analysis::verdict::{Monitor, Promise, Verdict},
     explore::{
-        QueryLimit,
+        QueryLimit, SearchSettings,
         fault_matrix::{FaultClass, ROWS},
     },
     registry::ProtocolId,
-    scenario::{Draft, Fault, LIBRARY, Trigger, entry},
+    scenario::{Draft, Fault, LIBRARY, Link, Scenario, Trigger, entry},
+    simulate::simulate,
 };
-use coordinator_explain::{job::JobBuilder, report::CellReport, story::Ending};
-use coordinator_protocols::protocol::{ProcessId, WorkOutcome};
-use coordinator_worker::messages::{self, Figures};
+use coordinator_explain::{job::JobBuilder, report::{CellReport, SearchResult}, story::Ending};
+use coordinator_protocols::protocol::{ProcessId, ProtocolFamily, WorkOutcome};
+use coordinator_worker::messages::{self, Checked, Figures};
 
 use super::*;
 
 pub(crate) fn searched(search: &Search) -> Checked {
-    let scenario = Link::parse(&search.link).unwrap().scenario;
+    let scenario = Link::parse(&search.link).unwrap().scenario.for_page();
     let builder = JobBuilder::new(scenario, search.settings.clone());
     let builder = if search.question == Question::Blocking { builder.goal_only() } else { builder };
     let mut job = builder.start().unwrap();
-    let report = job.finish();
-    let verdict = report.verdict(job.query(), false);
-    Checked::new(report, verdict, Figures::default())
+    job.finish();
+    Checked::of(&job, Figures::default())
 }
 
 fn preset(question: Question, scenario: Scenario) -> Preset {
@@ -59,16 +60,6 @@ pub(crate) fn variant(id: &str) -> Scenario {
 fn a_run_with_an_anomaly_that_its_level_allows_is_not_said_to_stall() {
     let answer = ask(Question::Safety, entry("kv-lost-update").unwrap().scenario());
     assert_eq!(answer.headline(), "No. This store can go wrong even without a fault.");
-}
-
-#[test]
-fn the_notes_of_an_answer_use_display_names() {
-    let warn = |checked: &mut Checked, _| {
-        let sentence = "C waits.".into();
-        checked.notes.push(NoteReport { kind: NoteKind::Warning, sentence, why: None, link: None });
-    };
-    let answer = ask_with(Question::Safety, with_size("2pc", 1), warn);
-    assert!(answer.remarks.contains(&"Checkout waits.".into()), "{:?}", answer.remarks);
 }
 
 pub(crate) fn with_size(id: &str, participants: usize) -> Scenario {
@@ -226,13 +217,6 @@ fn a_library_run_that_is_unsafe_answers_the_question_itself() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn a_case_grows_to_the_size_that_its_options_need() {
-    let cases = cases::all(&entry("course-19-2-5-faster").unwrap().scenario());
-    assert_eq!(cases.iter().map(|it| it.votes.len()).collect::<Vec<_>>(), [2]);
-}
-
-#[test]
-#[cfg_attr(playground, ignore)]
 fn a_pass_is_qualified_if_the_protocol_has_another_defect() {
     let answer = ask(Question::Blocking, entry("3pc-commit").unwrap().scenario());
     assert!(
@@ -278,7 +262,7 @@ fn a_saga_that_needs_a_repair_gets_a_stalled_run_instead_of_a_pass() {
     assert_eq!((answer.verdict, answer.short.name()), (CheckVerdict::Fail, "Can stall half done"));
     assert_eq!(answer.link, Some(Link::new(stalled).to_string()));
     assert!(answer.remarks[0].ends_with("once the failure is repaired."), "{answer:?}");
-    assert_eq!(answer.evidence.len(), REPAIRED.len());
+    assert_eq!(answer.evidence.len(), 3);
 
     let mut single = draft("saga-orchestrated");
     single.votes.truncate(1);
@@ -288,29 +272,3 @@ fn a_saga_that_needs_a_repair_gets_a_stalled_run_instead_of_a_pass() {
     assert_eq!(Ending::of_run(&simulate(&offered)), Ending::Undecided);
 }
 
-#[test]
-#[cfg_attr(playground, ignore)]
-fn every_built_in_saga_can_stall_half_done() {
-    let variants = ProtocolId::all().flat_map(|protocol| protocol.info().variants);
-    let library = LIBRARY.iter().map(|entry| (entry.id, entry.scenario()));
-    for (id, saga) in variants.map(|it| (it.id, variant(it.id))).chain(library) {
-        if saga.info().family != ProtocolFamily::Saga || cases::is_users_saga(&saga) {
-            continue;
-        }
-        for case in cases::all(&saga) {
-            let stall = Stall::find(&simulate(&saga), &case).expect(id);
-            assert_eq!(stall.is_half_done, saga.votes.len() > 1, "{id}");
-        }
-    }
-}
-
-#[test]
-fn three_leaders_are_searched_as_two() {
-    let mut draft = draft("paxos-commit-replicated").with_option("faults", 2);
-    draft.votes.truncate(1);
-    let scenario = draft.build().unwrap();
-
-    let cases = cases::all(&scenario);
-    let changes = cases::changes(&scenario, &cases[0]);
-    assert!(changes.iter().any(|it| it.to_string() == "F reduced from 2 to 1"), "{changes:?}");
-}

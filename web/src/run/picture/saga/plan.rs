@@ -5,7 +5,7 @@ use coordinator_engine::analysis::saga_progress::{
 };
 use coordinator_protocols::{
     num::bounded,
-    protocol::{Decision, OutcomeStatus, ProcessId},
+    protocol::{Decision, OutcomeStatus, ProcessId, PropertyId},
 };
 
 use super::{Detail, is_over, service, times};
@@ -102,7 +102,8 @@ impl<'a> Plan<'a> {
         let view = &self.at.snapshot.processes[self.leader().index()];
         // Neither another order's read nor a wrong order of compensations contradicts the outcome.
         let mut harms = self.at.consequences().iter();
-        let is_harmed = harms.any(|harm| !matches!(harm.property, "ISO" | "S3"));
+        let is_harmed = harms
+            .any(|harm| !matches!(harm.property, PropertyId::Isolation | PropertyId::ReverseOrder));
         let is_alone = self.at.sagas().len() == 1 && self.is_built_in && view.up;
         let (tone, state) = match view.status.outcome_status {
             _ if self.is_stalled && view.log.is_empty() => (Tone::Wrong, "forgot the order"),

@@ -9,7 +9,7 @@ use coordinator_engine::{
 };
 use coordinator_protocols::{
     num::bounded,
-    protocol::{Decision, ProcessId},
+    protocol::{Decision, ProcessId, PropertyId},
 };
 
 use super::{Detail, is_over, tenths, times};
@@ -276,7 +276,8 @@ impl<'a> Service<'a> {
         let (done, undone) = counts(step);
         // The latest outcome may hide the harm: a saga can change its outcome, or not have one yet.
         // Interference between customers harms the stock instead of a step.
-        let is_harmed = |harm: &Consequence| harm.process == self.id && harm.property != "ISO";
+        let is_harmed =
+            |harm: &Consequence| harm.process == self.id && harm.property != PropertyId::Isolation;
         let is_only_suspect = self.at.consequences().iter().any(is_harmed)
             && (done, undone) != (0, 0)
             && self.steps().filter(|(_, step)| counts(step) != (0, 0)).count() == 1

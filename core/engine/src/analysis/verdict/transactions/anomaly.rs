@@ -35,7 +35,7 @@ impl Anomaly {
 
     /// Returns the id of the property that the anomaly violates, such as `LOST-UPDATE`.
     pub const fn id(self) -> &'static str {
-        ANOMALIES[self as usize].id
+        ANOMALIES[self as usize].id.code()
     }
 
     /// Returns the anomaly that violates the property with this id, in any case.
@@ -145,8 +145,8 @@ impl Occurrence {
 
     /// Describes the occurrence in a sentence.
     pub fn sentence(&self, trace: &Trace) -> String {
-        let reader = trace.setup.name(self.reader);
-        let writer = trace.setup.name(self.writer);
+        let reader = trace.setup.display_name(self.reader);
+        let writer = trace.setup.display_name(self.writer);
         let at = key(trace, self.key);
         let other = key(trace, self.other_key.unwrap_or(self.key));
 

@@ -2,7 +2,9 @@
 
 use alloc::vec::Vec;
 
-use coordinator_protocols::protocol::{ANOMALIES, DURABLE, PropertyInfo, ProtocolFamily, Setup};
+use coordinator_protocols::protocol::{
+    ANOMALIES, DURABLE, PropertyId, PropertyInfo, ProtocolFamily, Setup,
+};
 
 use super::{Anomaly, Observations, Promise, RULES};
 use crate::analysis::verdict::{PropertySet, rule::Rule};
@@ -22,22 +24,22 @@ impl Judged {
     /// weaker by design.
     pub(super) fn by_default(setup: &Setup) -> Self {
         let weak = Promise::of(setup);
-        let promised = select(|id| match (Anomaly::named(id), weak) {
+        let promised = select(|id| match (Anomaly::named(id.code()), weak) {
             (Some(anomaly), Some(promise)) => promise.prevents(anomaly),
             (Some(_), None) => false,
             (None, _) if id == DURABLE.id => setup.reads_back(),
-            (None, _) => weak.is_none() || id != "SER",
+            (None, _) => weak.is_none() || id != PropertyId::Serialisability,
         });
         Self { promised, asked: 0 }
     }
 
     /// Adds the properties with these ids.
     pub(in super::super) fn ask(&mut self, ids: &[&str]) {
-        self.asked |= select(|id| ids.contains(&id)) & !self.promised;
+        self.asked |= select(|id| ids.contains(&id.code())) & !self.promised;
     }
 
     pub(super) fn includes(self, id: &str) -> bool {
-        select(|it| it == id) & (self.promised | self.asked) != 0
+        select(|it| it.code() == id) & (self.promised | self.asked) != 0
     }
 
     /// Returns each property with its definition.
@@ -55,6 +57,6 @@ fn properties() -> impl DoubleEndedIterator<Item = PropertyInfo> {
     ProtocolFamily::Transactions.info().properties.iter().copied().chain(ANOMALIES).chain([DURABLE])
 }
 
-fn select(is_so: impl Fn(&str) -> bool) -> PropertySet {
+fn select(is_so: impl Fn(PropertyId) -> bool) -> PropertySet {
     properties().rev().fold(0, |set, it| set << 1 | PropertySet::from(is_so(it.id)))
 }

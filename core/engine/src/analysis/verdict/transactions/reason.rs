@@ -68,7 +68,7 @@ impl TransactionReason {
 
     /// Returns the reason as a sentence.
     pub fn sentence(&self, trace: &Trace) -> String {
-        let name = |id: ProcessId| trace.setup.name(id);
+        let name = |id: ProcessId| trace.setup.display_name(id);
         match self {
             Self::Diverged { transaction, commit: (one, commit), abort: (other, abort) } => {
                 format!(
@@ -138,12 +138,12 @@ fn stale_read_back(
     let value = |writer: Option<ProcessId>| {
         writer.map_or_else(
             || "the initial value".into(),
-            |it| format!("the value of {}", trace.setup.name(it)),
+            |it| format!("the value of {}", trace.setup.display_name(it)),
         )
     };
     format!(
         "{} read {} after the other transactions had ended, and got {} instead of {}.",
-        trace.setup.name(reader),
+        trace.setup.display_name(reader),
         key(trace, at),
         value(found),
         value(last)
@@ -154,8 +154,8 @@ fn stale_read_back(
 fn clause(trace: &Trace, conflict: Conflict) -> String {
     // The read may have returned an old version after the newer one was written.
     if versions::apply_to(&trace.setup) && !conflict.wrote_before {
-        let reader = trace.setup.name(conflict.before);
-        let writer = trace.setup.name(conflict.after);
+        let reader = trace.setup.display_name(conflict.before);
+        let writer = trace.setup.display_name(conflict.after);
         return format!(
             "{reader} read {} without seeing the write of {writer}",
             key(trace, conflict.key)
@@ -165,10 +165,10 @@ fn clause(trace: &Trace, conflict: Conflict) -> String {
     let verb = |writes: bool| if writes { "wrote" } else { "read" };
     format!(
         "{} {} {} before {} {} it",
-        trace.setup.name(conflict.before),
+        trace.setup.display_name(conflict.before),
         verb(conflict.wrote_before),
         key(trace, conflict.key),
-        trace.setup.name(conflict.after),
+        trace.setup.display_name(conflict.after),
         verb(conflict.wrote_after),
     )
 }

@@ -9,7 +9,7 @@ use coordinator_engine::{
     },
     trace::Trace,
 };
-use coordinator_protocols::protocol::Level;
+use coordinator_protocols::protocol::{Level, PropertyId};
 
 use crate::story::outcome::violation;
 
@@ -68,8 +68,8 @@ impl Flaw {
     }
 
     fn cycle(trace: &Trace) -> Option<Self> {
-        Verdict::asking(trace, trace.len(), &["SER"])
-            .property("SER")?
+        Verdict::asking(trace, trace.len(), &[PropertyId::Serialisability.code()])
+            .property(PropertyId::Serialisability)?
             .reason
             .cycle()
             .map(Self::Cycle)

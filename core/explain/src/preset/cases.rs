@@ -1,13 +1,13 @@
 //! The sizes at which the questions are asked.
 
+use alloc::{vec, vec::Vec};
+
 use coordinator_engine::{
     analysis::verdict::Promise,
     explore::{Budget, Change, Query, SmallerCase},
     scenario::Scenario,
 };
 use coordinator_protocols::protocol::ProtocolFamily;
-
-use crate::routes::variants::{FASTER_PAXOS_COMMIT, PAXOS_COMMIT, offered_for};
 
 /// The option of Paxos Commit that limits the ballots. No search finishes quickly with more than
 /// one per leader.
@@ -64,12 +64,13 @@ pub(super) fn all(scenario: &Scenario) -> Vec<Scenario> {
 /// Returns the largest number of participants for which the question takes at most about four seconds
 /// natively.
 fn most_participants(scenario: &Scenario) -> usize {
-    match offered_for(scenario.info().variant_of(&scenario.options).id) {
+    match scenario.info().variant_of(&scenario.options).id {
         _ if is_concurrent(scenario) || option(scenario, "stuck") > 0 => 2,
-        FASTER_PAXOS_COMMIT => 1,
+        "faster-paxos-commit" | "faster-paxos-commit-replicated" => 1,
         "3pc-quorum"
         | "e3pc"
-        | PAXOS_COMMIT
+        | "paxos-commit"
+        | "paxos-commit-replicated"
         | "saga-choreographed-bus"
         | "saga-choreographed-fan-out" => 2,
         _ => 3,

@@ -1,19 +1,34 @@
 //! The sentences of an answer.
 
+use alloc::{
+    borrow::ToOwned,
+    format,
+    string::{String, ToString},
+    vec,
+    vec::Vec,
+};
+
 use coordinator_checker::CheckVerdict;
 use coordinator_engine::{
-    analysis::verdict::{Monitor, Occurrence, Promise, Verdict},
+    analysis::{
+        narrate::capitalized,
+        verdict::{Monitor, Occurrence, Promise, Verdict},
+    },
     explore::{Change, fault_matrix::ROWS},
     fault::{BUDGET_KINDS, FaultKind, Nature},
     scenario::{Link, Scenario},
     trace::Trace,
 };
-use coordinator_explain::report::{NoteKind, SearchResult};
-use coordinator_protocols::protocol::{ProtocolFamily, WorkOutcome};
-use coordinator_worker::messages::{self, Checked};
+use coordinator_protocols::{
+    protocol::{PropertyId, ProtocolFamily, WorkOutcome},
+    words::{alternatives, counted, list},
+};
 
-use super::{Answer, Attempt, Offer, ShortAnswer, Stall, cases, witness};
-use crate::run::model::{labels, search_state::differences, words::listed};
+use super::{Answer, Attempt, LinkParser, Offer, ShortAnswer, Stall, cases, differences, witness};
+use crate::{
+    job::{self, Checked},
+    report::{NoteKind, SearchResult},
+};
 
 fn plain(verdict: CheckVerdict, short: ShortAnswer, statement: String) -> Answer {
     Answer {
@@ -50,12 +65,17 @@ pub(super) fn shown_by_run(run: &Trace, property: Option<&str>) -> Answer {
 
 /// Returns the answer of the full check to "Is it safe?". `is_healthy` is whether `run` itself
 /// violates no property.
-pub(super) fn safety(run: &Trace, checked: &Checked, is_healthy: bool) -> Answer {
+pub(super) fn safety(
+    run: &Trace,
+    checked: &Checked,
+    is_healthy: bool,
+    parse: LinkParser,
+) -> Answer {
     let sentence = &checked.report.sentence;
     let answer = match (checked.verdict, Promise::of(&run.setup)) {
-        (Some(messages::Verdict::Fail), _) => failure(&run.scenario, checked, is_healthy),
-        (Some(messages::Verdict::Pass), Some(promise)) => weak_pass(promise, run, checked),
-        (Some(messages::Verdict::Pass), None) => {
+        (Some(job::Verdict::Fail), _) => failure(&run.scenario, checked, is_healthy, parse),
+        (Some(job::Verdict::Pass), Some(promise)) => weak_pass(promise, run, checked),
+        (Some(job::Verdict::Pass), None) => {
             let remark = if run.scenario.info().family == ProtocolFamily::Saga {
                 "A saga is not isolated: others can read the data of a step that is later undone."
             } else {
@@ -64,8 +84,7 @@ pub(super) fn safety(run: &Trace, checked: &Checked, is_healthy: bool) -> Answer
             let pass = plain(CheckVerdict::Pass, ShortAnswer::Yes, sentence.clone());
             Answer { remarks: vec![remark.into()], ..pass }
         }
-        // The short answer has this word already.
-        _ => inconclusive(sentence.trim_start_matches("Inconclusive. ")),
+        _ => inconclusive(checked.why_inconclusive.as_ref().unwrap_or(sentence)),
     };
     let smaller_case = checked.report.smaller_size.clone();
     Answer { smaller_case, evidence: vec![checked.clone()], ..answer }
@@ -86,16 +105,16 @@ pub(super) fn in_case(mut answer: Answer, case: &Scenario, changes: &[Change]) -
 
 impl Offer {
     /// The label of the button that accepts an offer.
-    pub(crate) const ACTION: &str = "Check a smaller case";
+    pub const ACTION: &str = "Check a smaller case";
 
     /// Says what the button does.
-    pub(crate) fn sentence(&self) -> String {
+    pub fn sentence(&self) -> String {
         format!("The check can be repeated with {}.", differences(&self.changes))
     }
 }
 
-fn failure(scenario: &Scenario, checked: &Checked, is_healthy: bool) -> Answer {
-    let Some(found) = witness(checked) else {
+fn failure(scenario: &Scenario, checked: &Checked, is_healthy: bool, parse: LinkParser) -> Answer {
+    let Some(found) = witness(checked, parse) else {
         return plain(CheckVerdict::Fail, ShortAnswer::No, checked.report.sentence.clone());
     };
 
@@ -133,7 +152,7 @@ fn smaller_example(size: &str) -> String {
 
 /// Returns the answer of the searches to "Can it block?". There is no attempt if all were
 /// inconclusive.
-pub(super) fn blocking(run: &Trace, attempt: Option<&Attempt<'_>>) -> Answer {
+pub(super) fn blocking(run: &Trace, attempt: Option<&Attempt<'_>>, parse: LinkParser) -> Answer {
     let Some(attempt) = attempt else {
         let advice =
             "Simplify the options, or set your own bounds under Advanced on the Check page.";
@@ -150,11 +169,11 @@ pub(super) fn blocking(run: &Trace, attempt: Option<&Attempt<'_>>) -> Answer {
     let size = size_with_limits(scenario, &attempt.case);
 
     let mut answer = if let Some((_, checked)) = attempt.found() {
-        let causes = witness(checked).map(|run| causes(&run, false));
+        let causes = witness(checked, parse).map(|run| causes(&run, false));
         let mut found = problem(scenario, causes.as_deref(), Harm::Blocks);
         if !passed.is_empty() {
             found.statement =
-                format!("{} With {size}, {} cannot.", found.statement, listed(&passed, "or"));
+                format!("{} With {size}, {} cannot.", found.statement, alternatives(&passed));
         }
         Answer { link: checked.report.link.clone(), ..found }
     } else if cases::is_users_saga(scenario) {
@@ -163,7 +182,7 @@ pub(super) fn blocking(run: &Trace, attempt: Option<&Attempt<'_>>) -> Answer {
             ..inconclusive("This question does not try every error of this saga's steps.")
         };
     } else {
-        not_blocked(run, &size, &listed(&passed, "or"))
+        not_blocked(run, &size, &alternatives(&passed))
     };
 
     let changes = cases::changes(scenario, &attempt.case);
@@ -213,7 +232,7 @@ pub(super) fn with_script_notes(mut answer: Answer) -> Answer {
     let notes: Vec<_> = notes.collect();
 
     // A caveat with a run reverses a pass, and any other leaves it open.
-    if let Some(caveat) = answer.evidence.iter().find_map(Checked::deciding_caveat)
+    if let Some(caveat) = answer.evidence.iter().find_map(|it| it.deciding_caveat.as_ref())
         && answer.link.is_none()
     {
         if answer.verdict == CheckVerdict::Pass {
@@ -249,7 +268,9 @@ enum Harm<'a> {
 /// States that the causes, which may be unknown, do this harm.
 fn problem(scenario: &Scenario, causes: Option<&[String]>, harm: Harm<'_>) -> Answer {
     let (short, verb, outcome) = match harm {
-        Harm::Violates("AC1") => (ShortAnswer::No, "split", "split"),
+        Harm::Violates(id) if id == PropertyId::Agreement.code() => {
+            (ShortAnswer::No, "split", "split")
+        }
         Harm::Violates(_) | Harm::Anomaly => (ShortAnswer::No, "break", "go wrong"),
         Harm::NeverFinishes => (ShortAnswer::Unfinished, "stall", "stall"),
         Harm::Blocks => (ShortAnswer::Yes, "block", "block"),
@@ -258,9 +279,9 @@ fn problem(scenario: &Scenario, causes: Option<&[String]>, harm: Harm<'_>) -> An
     let sentence = match causes {
         None => format!("{subject} can {outcome}"),
         Some([]) => format!("{subject} can {outcome} even without a fault"),
-        Some(causes) => format!("{} can {verb} {subject}", listed(causes, "and")),
+        Some(causes) => format!("{} can {verb} {subject}", list(causes)),
     };
-    plain(CheckVerdict::Fail, short, format!("{}.", labels::capitalized(&sentence)))
+    plain(CheckVerdict::Fail, short, format!("{}.", capitalized(&sentence)))
 }
 
 fn not_blocked(run: &Trace, size: &str, faults: &str) -> Answer {
@@ -364,8 +385,7 @@ fn causes(run: &Trace, may_be_slow: bool) -> Vec<String> {
 
 /// Returns the size of a case, such as `3 participants`.
 pub(super) fn size(case: &Scenario) -> String {
-    let one = case.info().family.info().participant;
-    labels::count(case.votes.len(), one, &format!("{one}s"))
+    counted(case.votes.len(), case.info().family.info().participant)
 }
 
 /// Like [`size`], with the options that the case lowers from those of `scenario`.

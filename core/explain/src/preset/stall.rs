@@ -2,13 +2,16 @@
 //!
 //! The search for a blocked saga assumes a repair, which the search of a commit protocol does not.
 
+use alloc::{vec, vec::Vec};
+
 use coordinator_engine::{
     scenario::{Environment, Fault, Scenario, Trigger},
     simulate::{continued, simulate},
     trace::Trace,
 };
-use coordinator_explain::{compare::LockTimes, story::Ending};
 use coordinator_protocols::protocol::WorkOutcome;
+
+use crate::{compare::LockTimes, story::Ending};
 
 /// A run that ends with an unfinished saga and an unrepaired failure.
 pub(super) struct Stall {

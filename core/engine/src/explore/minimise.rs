@@ -1,90 +1,79 @@
-//! Removes unnecessary interventions from the runs in a report.
+//! Removes unnecessary interventions from the runs that a search has found.
 
-use coordinator_engine::{
+use super::{Check, Finding, Goal, Query, QueryResult, Symptom, Target, Timing, Witness};
+use crate::{
     analysis::verdict::{Ruling, Verdict},
     event::Event,
-    explore::{Goal, Query, Symptom, Timing},
     fault::{FaultKind, Nature},
-    scenario::{Link, Scenario},
+    program::Program,
+    scenario::Scenario,
     simulate::{anchored, simulate},
     snapshot::ProcessView,
     trace::Trace,
 };
-use coordinator_explain::report::{CaseReport, CheckReport, SearchResult, ShrinkReport};
 
-/// Minimises every run in a report. A run that shows a transient state, or a process that never
-/// decides, is left unchanged: only the end of a run is compared.
-pub(super) fn minimise(report: &mut CheckReport, query: &Query) {
-    // After a pass, a property's run shows a skipped write, and a smaller run might not skip it.
-    if report.search.result == SearchResult::None {
-        return;
-    }
-
-    for property in &mut report.properties {
-        let least = property.link.as_ref().and_then(|link| violating(link, &property.id, query));
-        if let Some(least) = least {
-            property.link = Some(least.link);
-            property.faults = least.interventions;
-            property.why = least.why;
+impl Check {
+    /// Minimises the runs of a finished check, unless it has only replayed the given one.
+    pub fn minimise(&mut self) {
+        if self.is_replayed {
+            return;
+        }
+        if let QueryResult::Found(run) = &mut self.result {
+            **run = run.minimised(&self.query);
+        }
+        for row in &mut self.properties {
+            if let Finding::Violated(run) = &mut row.finding
+                && let Some(least) = run.violating(row.info.id.code(), &self.query)
+            {
+                **run = least;
+            }
         }
     }
+}
 
-    let search = &mut report.search;
-    let least = search.link.as_ref().and_then(|link| match &search.property {
-        Some(id) if search.is_violation() => violating(link, id, query),
-        _ => ending_alike(link, query),
-    });
-    if let Some(least) = least {
-        search.link = Some(least.link);
-        search.faults = least.interventions;
-        search.ordering = least.ordering;
-        search.why = least.why.or_else(|| search.why.take());
+impl Witness {
+    /// Returns the run without the interventions that its goal does not need. A run that shows a
+    /// transient state, or a process that never decides, is left unchanged: only the end of a run
+    /// is compared.
+    #[must_use]
+    pub fn minimised(&self, query: &Query) -> Self {
+        let is_violation = query.target().is_ok_and(|target| target.is_about_properties());
+        let least = match self.property.filter(|_| is_violation) {
+            Some(id) => self.violating(id, query),
+            None => self.ending_alike(query),
+        };
+        least.unwrap_or_else(|| self.clone())
     }
-}
 
-/// Minimises the run of a smaller case, if it has one.
-pub(super) fn minimise_case(case: &mut CaseReport, query: &Query) {
-    let least = case.link.as_ref().and_then(|link| {
-        let trace = simulate(&Link::parse(link).ok()?.scenario);
-        let verdict = Verdict::asking(&trace, trace.len(), &query.goal.properties(&query.scenario));
-        // The report identifies the violated property only by its explanation.
-        match verdict.properties.iter().find(|it| Some(&it.why) == case.why.as_ref()) {
-            Some(property) if query.goal != Goal::Blocked => violating(link, property.id, query),
-            _ => ending_alike(link, query),
-        }
-    });
-
-    if let Some(least) = least {
-        case.link = Some(least.link);
-        case.why = least.why.or_else(|| case.why.take());
+    /// Minimises the run so that it still violates the property `id`, which need not be the first
+    /// one that it violates.
+    fn violating(&self, id: &'static str, query: &Query) -> Option<Self> {
+        let violates = |trace: &Trace| {
+            let verdict = Verdict::asking(trace, trace.len(), &[id]);
+            verdict.property(id).is_some_and(|it| it.ruling == Ruling::Violated)
+        };
+        let least = reduced(self.editable()?, query, violates);
+        Some(Self::of(&Target::Properties([id].into()), least, self.steps))
+            .filter(|least| least.property.is_some())
     }
-}
 
-/// Minimises a run so that it still violates the property `id`, which need not be the first one
-/// that it violates.
-fn violating(link: &str, id: &str, query: &Query) -> Option<ShrinkReport> {
-    let violation = |trace: &Trace| {
-        let verdict = Verdict::asking(trace, trace.len(), &[id]);
-        verdict.property(id).filter(|it| it.ruling == Ruling::Violated).map(|it| it.why.clone())
-    };
+    /// Minimises the run so that it still ends blocked, or with the same decisions.
+    fn ending_alike(&self, query: &Query) -> Option<Self> {
+        let found = self.editable()?;
+        let symptom = Symptom::of(&simulate(found));
+        let target = match (&query.goal, &symptom) {
+            (Goal::Blocked, Symptom::Blocked) => Target::Blocked,
+            (Goal::Decided(decision), Symptom::Decided(_)) => Target::Decided(*decision),
+            _ => return None,
+        };
+        let least = reduced(found, query, |trace| Symptom::of(trace) == symptom);
+        Some(Self::of(&target, least, self.steps))
+    }
 
-    let found = Link::parse(link).ok()?.scenario;
-    let least = reduced(&found, query, |trace| violation(trace).is_some());
-    let why = violation(&simulate(&least))?;
-    Some(ShrinkReport { why: Some(why), ..ShrinkReport::new(&found, &least) })
-}
-
-/// Minimises a run so that it still ends blocked, or with the same decisions.
-fn ending_alike(link: &str, query: &Query) -> Option<ShrinkReport> {
-    let found = Link::parse(link).ok()?.scenario;
-    let symptom = Symptom::of(&simulate(&found));
-    let shows_goal = matches!(
-        (&query.goal, &symptom),
-        (Goal::Blocked, Symptom::Blocked) | (Goal::Decided(_), Symptom::Decided(_))
-    );
-    let least =
-        shows_goal.then(|| reduced(&found, query, |trace| Symptom::of(trace) == symptom))?;
-    Some(ShrinkReport::new(&found, &least))
+    /// Returns the scenario, unless it has a recording, which lacks the replies for other runs.
+    fn editable(&self) -> Option<&Scenario> {
+        Some(&self.scenario).filter(|run| !run.program.as_ref().is_some_and(Program::is_external))
+    }
 }
 
 /// Removes each intervention without which the run still shows the goal. The last fault stays in
@@ -169,10 +158,10 @@ fn last_fault(trace: &Trace) -> Option<(FaultKind, Option<ProcessView>)> {
 
 #[cfg(test)]
 mod tests {
-    use coordinator_engine::scenario::{FIRST, Fault, Trigger};
     use coordinator_protocols::protocol::ProcessId;
 
     use super::*;
+    use crate::scenario::{FIRST, Fault, Trigger};
 
     #[test]
     fn a_repair_stays_if_the_run_would_exceed_the_timeout_limit_without_it() {
