@@ -5,6 +5,7 @@ pub(crate) mod check_form;
 pub(crate) mod code_editor;
 pub(crate) mod completion;
 pub(crate) mod defaults;
+pub(crate) mod document;
 pub(crate) mod files_menu;
 pub(crate) mod frame;
 mod header;

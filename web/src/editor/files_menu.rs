@@ -6,6 +6,7 @@ use web_sys::{File, HtmlInputElement};
 use yew::prelude::*;
 
 use super::{
+    document::DocumentCommand,
     frame::{Command, banner},
     intake,
     saved::{BackupChange, Browser, Location, SavedDocument, Status, backup},
@@ -108,7 +109,7 @@ pub(crate) fn EarlierVersions(props: &EarlierVersionsProps) -> Html {
         let on_delete = move |_| {
             if page::confirm(&question) {
                 dialog::close_popover(ID);
-                send.emit(Command::Backups(BackupChange::Delete(deleted.clone())));
+                send.emit(Command::Document(DocumentCommand::Backups(BackupChange::Delete(deleted.clone()))));
             }
         };
         html! {
@@ -166,7 +167,7 @@ pub(crate) fn download(name: &str, text: &str) -> Command {
     // With a text type, a browser may append `.txt` to the name.
     let is_saved = files::download(name, "application/octet-stream", text);
     let words = if is_saved { "Saved" } else { "The browser could not save" };
-    Command::Say(format!("{words} {name}.").into())
+    Command::say(format!("{words} {name}.").into())
 }
 
 /// Explains why a document is not saved. Returns `None` if it is.
@@ -200,7 +201,7 @@ pub(crate) fn trouble(saved: &SavedDocument, send: &Callback<Command>) -> Html {
     let on_download = send.reform(move |_| download("unreadable-data.txt", &data));
     let on_delete = send.reform(move |_| {
         saved.delete_unreadable();
-        Command::Refresh
+        Command::Document(DocumentCommand::Refresh)
     });
 
     let actions = html! {

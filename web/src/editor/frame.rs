@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use yew::prelude::*;
 
-use super::{header::top_bar, saved::BackupChange};
+use super::{document::DocumentCommand, header::top_bar};
 use crate::{
     hooks::{
         use_auto_dismiss::use_auto_dismiss, use_keys::use_keys, use_listener::use_listener,
@@ -42,14 +42,14 @@ pub(crate) enum Command {
     Run(RunAction),
     /// Shows the pane that corresponds to Play or Check.
     Show(Screen),
-    /// Shows a notice.
-    Say(Rc<str>),
-    /// Dismisses the notice.
-    Hush,
-    /// Reads the saved document again, because another tab may have changed it.
-    Refresh,
-    /// Changes the backups of the saved document.
-    Backups(BackupChange),
+    Document(DocumentCommand),
+}
+
+impl Command {
+    /// Returns the command that shows a notice.
+    pub(crate) const fn say(words: Rc<str>) -> Self {
+        Self::Document(DocumentCommand::Say(words))
+    }
 }
 
 /// Returns the callback that sends commands to a view, and the player of its run.
@@ -115,7 +115,9 @@ pub(crate) fn Frame(props: &FrameProps) -> Html {
         }
     });
 
-    let refresh = use_callback(props.send.clone(), |_: Event, send| send.emit(Command::Refresh));
+    let refresh = use_callback(props.send.clone(), |_: Event, send| {
+        send.emit(Command::Document(DocumentCommand::Refresh));
+    });
     let window = || web_sys::window().map(Into::into);
     use_listener(window, "storage", refresh.clone());
     // A page in the back-forward cache misses `storage` events.
@@ -199,7 +201,7 @@ pub(crate) fn notice(words: Option<&str>, remedy: Option<Html>, send: &Callback<
         <div class="told lab-notice" role="alert">
             <p>{ words }</p>
             { remedy }
-            <button type="button" onclick={send.reform(|_| Command::Hush)}>{ "Close" }</button>
+            <button type="button" onclick={send.reform(|_| Command::Document(DocumentCommand::Hush))}>{ "Close" }</button>
         </div>
     }
 }

@@ -133,7 +133,7 @@ fn Share(ShareProps { run, link, worker, send }: &ShareProps) -> Html {
             if let RunAction::View(ViewChange::Say(message) | ViewChange::Complain(message)) =
                 action
             {
-                send.emit(Command::Say(message));
+                send.emit(Command::say(message));
             }
         }));
         let downloads = run

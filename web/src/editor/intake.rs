@@ -18,6 +18,7 @@ use yew::prelude::*;
 
 use super::{
     code_editor,
+    document::DocumentCommand,
     frame::{Command, banner},
     saved::{BackupChange, Browser},
     transfer::{self, Report},
@@ -134,7 +135,7 @@ fn button(found: &Misplaced, worker: &WorkerHandle, receiver: &Receiver) -> Html
 
     let send = &receiver.send;
     if destination != Destination::Play {
-        let on_failure = send.reform(|why: &str| Command::Say(why.into()));
+        let on_failure = send.reform(|why: &str| Command::say(why.into()));
         return elsewhere::button(destination, &name, &text, on_failure);
     }
     let (worker, send) = (worker.clone(), send.clone());
@@ -150,7 +151,7 @@ pub(crate) fn open_run(name: &str, text: &str, worker: &WorkerHandle, send: &Cal
         Ok(Imported::Run(link)) => follow(&routes::fragment_of(&link)),
         Ok(Imported::Misplaced { why, .. }) | Err(why) => {
             let words = labels::sentence(&format!("{subject} cannot be opened: {why}"));
-            send.emit(Command::Say(words.into()));
+            send.emit(Command::say(words.into()));
         }
     });
 }
@@ -228,7 +229,7 @@ impl Receiver {
     }
 
     fn say(&self, words: &str) {
-        self.send.emit(Command::Say(words.into()));
+        self.send.emit(Command::say(words.into()));
     }
 
     /// Imports the text of an export. `name` is that of its file, and may be empty.
@@ -244,7 +245,7 @@ impl Receiver {
     /// Shows the result of an import or of its undo, and the document as it is now.
     fn report(&self, report: Report) {
         self.set_report.set(Some(report.announced()));
-        self.send.emit(Command::Refresh);
+        self.send.emit(Command::Document(DocumentCommand::Refresh));
     }
 
     fn notice(&self, report: &Report) -> Html {
@@ -351,7 +352,7 @@ impl Receiver {
         let extent = if is_whole { Extent::Whole } else { Extent::Fragment };
         let Some(clean) = self.admit("", text, extent) else { return true };
         if is_whole {
-            self.send.emit(Command::Backups(BackupChange::Keep));
+            self.send.emit(Command::Document(DocumentCommand::Backups(BackupChange::Keep)));
             self.on_paste_over.emit(());
         }
         // A single line may be pasted into a string, where every character counts.

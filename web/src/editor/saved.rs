@@ -101,9 +101,14 @@ impl SavedDocument {
     /// Creates a document in the Lab's language that is never stored.
     #[cfg(test)]
     pub(crate) fn in_memory(text: Option<&str>, versions: Versions) -> Self {
-        let mut document = Self::load(None, Location::Lab);
+        let mut document = Self::unsaved();
         document.show(text.map(Rc::from));
         Self { versions: versions.into(), status: Status::Refused, ..document }
+    }
+
+    /// Creates a document that has no text of the user's, and is never stored.
+    pub(crate) fn unsaved() -> Self {
+        Self::load(None, Location::Lab)
     }
 
     /// Opens a document. If this tab has failed to save it, it tries again.

@@ -1,4 +1,4 @@
-//! Runs long jobs in a dedicated worker.
+//! Starts, stops and abandons the jobs of workers and of the sandbox.
 
 use std::{
     cell::RefCell,
@@ -7,20 +7,38 @@ use std::{
 
 use coordinator_worker::messages::{AnyReply, AnyRequest, Reply, Request, Ticket};
 use gloo_timers::callback::Timeout;
+use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use crate::{
-    platform::worker::WorkerHandle,
+    platform::{runner::Monitor, worker::WorkerHandle},
     run::model::job::{Job, News},
 };
 
-/// The worker of the current job, if any, and the ticket of its request.
-type WorkerSlot = RefCell<Option<(WorkerHandle, Ticket)>>;
+/// The idle time after typing before a source is checked.
+pub(crate) const REST_MS: u32 = 250;
 
-/// A runner for one job at a time. Each job gets a new worker, because workers never release
+/// A job in progress. Dropping it ends the job without a reply.
+enum Running {
+    /// The worker, and the ticket of its request.
+    Worker(WorkerHandle, Ticket),
+    Sandbox(Monitor),
+}
+
+impl Drop for Running {
+    fn drop(&mut self) {
+        if let Self::Sandbox(monitor) = self {
+            monitor.abort();
+        }
+    }
+}
+
+type Slot = RefCell<Option<Running>>;
+
+/// A runner for one job at a time. Each search gets a new worker, because workers never release
 /// memory.
 #[derive(Clone, Default)]
-pub(crate) struct LongJob(Rc<WorkerSlot>);
+pub(crate) struct LongJob(Rc<Slot>);
 
 /// Each handle has only one runner.
 impl PartialEq for LongJob {
@@ -47,7 +65,23 @@ impl LongJob {
 
         let worker = WorkerHandle::default();
         let ticket = worker.send(request, on_answer);
-        *self.0.borrow_mut() = Some((worker, ticket));
+        drop(self.0.replace(Some(Running::Worker(worker, ticket))));
+    }
+
+    /// Starts a job in the sandbox, which `monitor` watches, and cancels any job in progress.
+    pub(crate) fn start_in_sandbox<T>(
+        &self,
+        monitor: Monitor,
+        job: impl Future<Output = T> + 'static,
+        finished: impl FnOnce(T) + 'static,
+    ) {
+        drop(self.0.replace(Some(Running::Sandbox(monitor.clone()))));
+        spawn_local(async move {
+            let result = job.await;
+            if !monitor.is_aborted() {
+                finished(result);
+            }
+        });
     }
 
     /// Ends any job in progress without a reply.
@@ -55,25 +89,55 @@ impl LongJob {
         drop(self.0.take());
     }
 
-    /// Asks the job to stop and reply with its partial result. Returns `false`, and discards it, if
+    /// Asks a search to stop and reply with its partial result. Returns `false`, and discards it, if
     /// it has not started.
     pub(crate) fn stop(&self) -> bool {
-        let has_started =
-            self.0.borrow().as_ref().is_none_or(|(worker, ticket)| worker.stop(*ticket));
+        let has_started = match &*self.0.borrow() {
+            Some(Running::Worker(worker, ticket)) => worker.stop(*ticket),
+            Some(Running::Sandbox(_)) | None => true,
+        };
         if !has_started {
-            drop(self.0.borrow_mut().take());
+            self.cancel();
         }
         has_started
     }
 }
 
 /// Terminates a worker after its final reply, to release its memory.
-fn terminate_if_idle(slot: &Weak<WorkerSlot>) {
+fn terminate_if_idle(slot: &Weak<Slot>) {
     let Some(slot) = slot.upgrade() else { return };
-    let is_idle = slot.borrow().as_ref().is_some_and(|(worker, _)| worker.is_idle());
+    let is_idle = matches!(&*slot.borrow(), Some(Running::Worker(worker, _)) if worker.is_idle());
     if is_idle {
         drop(slot.borrow_mut().take());
     }
+}
+
+/// Returns a runner whose job is cancelled when `key` changes or the component is removed.
+#[hook]
+pub(crate) fn use_long_job<K: Clone + PartialEq + 'static>(key: K) -> LongJob {
+    let job = (*use_memo(key, |_| LongJob::default())).clone();
+    use_effect_with(job.clone(), |job| {
+        let job = job.clone();
+        move || job.cancel()
+    });
+    job
+}
+
+/// Calls `start` once `key` has stayed the same for `rest_ms`. The next key cancels that call, or
+/// the job that it has started.
+#[hook]
+pub(crate) fn use_latest_job<K, F>(key: K, rest_ms: u32, start: F) -> LongJob
+where
+    K: Clone + PartialEq + 'static,
+    F: FnOnce(&LongJob) + 'static,
+{
+    let job = use_long_job(key);
+    use_effect_with(job.clone(), move |job| {
+        let job = job.clone();
+        let timer = Timeout::new(rest_ms, move || start(&job));
+        move || drop(timer)
+    });
+    job
 }
 
 /// A handle for starting, stopping and observing a long job.
@@ -88,7 +152,7 @@ pub(crate) struct JobHandle<R: Request> {
 #[hook]
 pub(crate) fn use_job<R: Request>() -> JobHandle<R> {
     let job = use_reducer(Job::default);
-    let runner = (*use_memo((), |()| LongJob::default())).clone();
+    let runner = use_long_job(());
     JobHandle { job, runner }
 }
 

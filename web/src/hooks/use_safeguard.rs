@@ -17,16 +17,11 @@ use yew::prelude::*;
 use super::small_runs::{self, Unfinished};
 use crate::{
     platform::{tasks, worker::WorkerHandle},
-    run::model::run::Run,
+    run::model::{job::JobState, run::Run},
 };
 
-/// The state of the search for a run's safeguard.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Search {
-    Pending,
-    /// The search has ended. One that failed has no safeguard, and the conclusion does without.
-    Ended(Option<Safeguard>),
-}
+/// The state of the search for a run's safeguard. One that has failed is done without a safeguard.
+pub(crate) type Search = JobState<request::Safeguard>;
 
 #[derive(Default)]
 struct Searches {
@@ -51,7 +46,7 @@ thread_local! {
 impl Searches {
     fn about(&self, run: &Scenario) -> Option<Search> {
         if let Some((_, fix)) = self.fixed.as_ref().filter(|(fixed, _)| fixed == run) {
-            return Some(Search::Ended(Some(fix.clone())));
+            return Some(Search::Done(Some(fix.clone())));
         }
         self.latest.as_ref().filter(|(asked, _)| asked == run).map(|(_, search)| search.clone())
     }
@@ -59,7 +54,7 @@ impl Searches {
     /// Returns the run to search next, if there is one and the worker is free.
     fn begin(&mut self) -> Option<Scenario> {
         let (run, search) = self.latest.as_ref()?;
-        if *search != Search::Pending || self.is_busy || self.is_in_page {
+        if *search != Search::Running(None) || self.is_busy || self.is_in_page {
             return None;
         }
 
@@ -79,7 +74,7 @@ impl Searches {
         let Some((_, search)) = self.latest.as_mut().filter(|(asked, _)| asked == run) else {
             return Vec::new();
         };
-        *search = Search::Ended(found);
+        *search = Search::Done(found);
         std::mem::take(&mut self.waiting)
     }
 }
@@ -107,11 +102,11 @@ pub(crate) fn use_safeguard(run: &Rc<Run>, is_wanted: bool) -> Search {
 
     let search = match SEARCHES.with_borrow(|searches| searches.about(run.scenario())) {
         Some(known) if is_wanted => known,
-        _ if *may_apply => Search::Pending,
-        _ => Search::Ended(None),
+        _ if *may_apply => Search::Running(None),
+        _ => Search::Done(None),
     };
 
-    use_effect_with((run.clone(), search == Search::Pending), move |(run, is_pending)| {
+    use_effect_with((run.clone(), search == Search::Running(None)), move |(run, is_pending)| {
         if *is_pending {
             await_answer(run, update);
         }
@@ -122,12 +117,14 @@ pub(crate) fn use_safeguard(run: &Rc<Run>, is_wanted: bool) -> Search {
 /// Calls `update` when the search for a run's safeguard ends, and starts that search if necessary.
 fn await_answer(run: &Rc<Run>, update: UseForceUpdateHandle) {
     match SEARCHES.with_borrow(|searches| searches.about(run.scenario())) {
-        Some(Search::Ended(_)) => update.force_update(),
-        Some(Search::Pending) => SEARCHES.with_borrow_mut(|searches| searches.waiting.push(update)),
+        Some(Search::Running(_)) => {
+            SEARCHES.with_borrow_mut(|searches| searches.waiting.push(update));
+        }
+        Some(_) => update.force_update(),
         None => {
             let is_small = small_runs::is_small(run);
             SEARCHES.with_borrow_mut(|searches| {
-                searches.latest = Some((run.scenario().clone(), Search::Pending));
+                searches.latest = Some((run.scenario().clone(), Search::Running(None)));
                 searches.waiting = vec![update];
                 searches.is_in_page = is_small;
             });
@@ -146,7 +143,7 @@ async fn search_in_page(run: Rc<Run>) {
     let pause = async || {
         tasks::next().await;
         SEARCHES.with_borrow(
-            |searches| matches!(&searches.latest, Some((latest, Search::Pending)) if latest == run),
+            |searches| matches!(&searches.latest, Some((latest, Search::Running(None))) if latest == run),
         )
     };
 
@@ -189,11 +186,14 @@ mod tests {
             .map(|id| entry(id).expect("it is in the library").scenario());
         let late = story::Safeguard::all(&simulate(&old)).remove(0).into();
         let mut searches =
-            Searches { latest: Some((new.clone(), Search::Pending)), ..Searches::default() };
+            Searches { latest: Some((new.clone(), Search::Running(None))), ..Searches::default() };
         searches.end(&old, Some(late));
-        assert_eq!((searches.about(&old), searches.about(&new)), (None, Some(Search::Pending)));
+        assert_eq!(
+            (searches.about(&old), searches.about(&new)),
+            (None, Some(Search::Running(None)))
+        );
         searches.end(&new, None);
-        assert_eq!(searches.about(&new), Some(Search::Ended(None)));
+        assert_eq!(searches.about(&new), Some(Search::Done(None)));
     }
 
     #[test]
@@ -202,7 +202,7 @@ mod tests {
             .map(|id| entry(id).expect("it is in the library").scenario());
         let mut searches = Searches::default();
         let begun = runs.clone().map(|run| {
-            searches.latest = Some((run, Search::Pending));
+            searches.latest = Some((run, Search::Running(None)));
             searches.begin()
         });
         assert_eq!(begun, [Some(runs[0].clone()), None, None]);

@@ -1,12 +1,14 @@
 //! Runs the page's model check in a dedicated worker.
 
-use crate::run::model::preset::Preset;
 use coordinator_engine::explore::{Change, SearchSettings};
 use coordinator_worker::messages::{SmallerCase, request};
 use yew::prelude::*;
 
 use super::use_job::LongJob;
-use crate::run::model::search_state::{News, SearchState};
+use crate::run::model::{
+    preset::Preset,
+    search_state::{News, SearchState},
+};
 
 /// A handle for starting, stopping and observing a search.
 #[derive(Clone, PartialEq)]

@@ -12,7 +12,6 @@ use coordinator_explain::{
 };
 use coordinator_learn::solution::MAX_SOURCE;
 use coordinator_worker::{input::Destination, messages::request};
-use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
 use crate::{
@@ -28,7 +27,7 @@ use crate::{
         saved::Browser,
     },
     hooks::{
-        use_job::LongJob,
+        use_job::{REST_MS, use_latest_job},
         use_pasted_link::{follow, use_pasted_link},
     },
     platform::media::reduced_motion,
@@ -40,8 +39,6 @@ use state::{Action, State};
 
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("designs/designs.css");
-/// The idle time after typing before the source is searched.
-const REST_MS: u32 = 250;
 /// The time after which a search shows its progress and Stop.
 const LONG_MS: u32 = 500;
 
@@ -73,11 +70,11 @@ pub(crate) fn Designs(props: &DesignsProps) -> Html {
     html! {
         <Frame view={frame::DESIGN_VIEW} style={STYLE} title={state.title()} layout="lab-parts" front={state.front.name()}
             player={player.clone()} link={move |()| shared.share()} send={send.clone()} {is_stale} guide={Some(guide)}>
-            { frame::notice(state.notice.as_deref(), None, &send) }
+            { frame::notice(state.document.notice.as_deref(), None, &send) }
             <div class="design-head">
                 { toolbar::view(&state, &send) }
                 { intake(&state, &send) }
-                { files_menu::trouble(&state.saved, &send) }
+                { files_menu::trouble(&state.document.saved, &send) }
             </div>
             { parts(state.front, &dispatching(&state, Action::Front)) }
             { editor(&state) }
@@ -92,8 +89,8 @@ pub(crate) fn Designs(props: &DesignsProps) -> Html {
 
 /// Renders the notices about input, and opens the files that belong here.
 fn intake(state: &Store, send: &Callback<Command>) -> Html {
-    let is_invalid = matches!(state.check, Check::Invalid(_)) && state.linked.is_none();
-    let is_linked = state.linked.is_some();
+    let is_invalid = matches!(state.check, Check::Invalid(_)) && !state.document.is_read_only();
+    let is_linked = state.document.is_read_only();
     let on_open = dispatching(state, move |(_, text): (String, String)| {
         let why = if is_linked {
             "A design from a link is open. Choose “My design” under Patterns, and then open the file."
@@ -102,38 +99,36 @@ fn intake(state: &Store, send: &Callback<Command>) -> Html {
         } else {
             return Action::Replace(text.into());
         };
-        Command::Say(why.into()).into()
+        Command::say(why.into()).into()
     });
     html! {
-        <Intake home={Some(Destination::Design)} invalid={is_invalid.then(|| state.text.clone())} {on_open} {send} />
+        <Intake home={Some(Destination::Design)} invalid={is_invalid.then(|| state.document.text().clone())} {on_open} {send} />
     }
 }
 
 /// Searches each valid source in a worker of its own, which Stop or the next edit ends.
 #[hook]
 fn use_check(state: &Store) {
-    let state = state.clone();
-    use_effect_with(state.check.is_pending().then(|| state.text.clone()), move |text| {
-        let job = LongJob::default();
-        let timers = text.clone().map(|text| {
-            let (job, request) = (job.clone(), request::Design { source: text.to_string() });
-            let lasts = Action::Lasts(text.clone());
-            let dispatcher = state.dispatcher();
-            let heard =
-                dispatching(&state, move |answer| Action::Heard(text.clone(), Box::new(answer)));
-            let rest = if state.is_edited { REST_MS } else { 0 };
-            [
-                Timeout::new(rest, move || job.start(request, move |reply| heard.emit(reply))),
-                Timeout::new(rest + LONG_MS, move || dispatcher.dispatch(lasts)),
-            ]
-        });
-        move || drop((timers, job))
+    let pending = state.check.is_pending().then(|| state.document.revision());
+    let rest = if state.is_edited { REST_MS } else { 0 };
+
+    let now = state.clone();
+    use_latest_job(pending, rest, move |job| {
+        let Some(revision) = pending else { return };
+        let request = request::Design { source: now.document.text().to_string() };
+        job.start(request, move |reply| now.dispatch(Action::Heard(revision, Box::new(reply))));
+    });
+    let dispatcher = state.dispatcher();
+    use_latest_job(pending, rest + LONG_MS, move |_| {
+        if let Some(revision) = pending {
+            dispatcher.dispatch(Action::Lasts(revision));
+        }
     });
 }
 
 fn editor(state: &Store) -> Html {
     let run = if state.has_same_lines() { state.current_run() } else { None };
-    let read_only = state.linked.is_some();
+    let read_only = state.document.is_read_only();
     let (lines, cause) = match state.counterexample() {
         Some(shown) if !state.has_other_run() => {
             // Playback scrolls the editor, which returns to the cause afterwards.
@@ -165,13 +160,13 @@ fn editor(state: &Store) -> Html {
 
     html! {
         <section class="lab-editor" aria-label="Editor">
-            <CodeEditor language={Language::Design} label="Design" text={state.text.clone()} {read_only} keeps_history=true
+            <CodeEditor language={Language::Design} label="Design" text={state.document.text().clone()} {read_only} keeps_history=true
                 problems={problems.clone()} {error} {lines}
                 {cause} {acting} run={state.current_run().map_or(0, |run| run.run.digest)}
                 {remarks} on_change={dispatching(state, Action::Type)} />
             if !problems.is_empty() {
                 <div class="problems">
-                    <ol>{ for problems.iter().enumerate().map(|it| problems::item(&state.text, read_only, it)) }</ol>
+                    <ol>{ for problems.iter().enumerate().map(|it| problems::item(state.document.text(), read_only, it)) }</ol>
                 </div>
             }
             { toolbar::footer(state) }

@@ -5,10 +5,10 @@ mod beside;
 mod check;
 pub(crate) mod choice;
 mod controls;
-pub(crate) mod document;
 mod guidance;
 mod hooks;
 pub(crate) mod model_run;
+mod parsed;
 mod problems;
 pub(crate) mod requests;
 mod stage_panel;
@@ -46,7 +46,7 @@ use crate::{
 use check::check;
 use controls::{from_link, text_bar};
 use hooks::{
-    use_address, use_filtered_document, use_found, use_line_to_edit, use_replay, use_stage,
+    use_address, use_filtered_problems, use_found, use_line_to_edit, use_replay, use_stage,
 };
 use problems::problems;
 use requests::Requests;
@@ -73,8 +73,8 @@ pub(crate) fn LabLanguage() -> Html {
     use_stage(&state);
     use_replay(&state);
 
-    let document = use_filtered_document(&state);
-    let hidden = state.document.problems.len() - document.problems.len();
+    let document = &state.document;
+    let diagnostics = use_filtered_problems(&state);
     let to_edit = use_line_to_edit(&state);
 
     use_found(&state, checking.job.state.output().and_then(|it| it.report.link.clone()));
@@ -82,7 +82,7 @@ pub(crate) fn LabLanguage() -> Html {
 
     let requests = use_memo(
         (
-            state.document.program.clone(),
+            state.parsed.program.clone(),
             state.run.run.clone(),
             state.settings.clone(),
             state.origin.clone(),
@@ -105,7 +105,7 @@ pub(crate) fn LabLanguage() -> Html {
     html! {
         <Frame style={parting::STYLE} title={state.run.run.name().to_owned()} layout="lab-parts"
             front={state.front.name()} player={player.clone()} {link} send={send.clone()} is_stale={!state.is_followed()}>
-            { frame::notice(state.notice.as_deref(), None, &send) }
+            { frame::notice(state.document.notice.as_deref(), None, &send) }
             { parts(state.front, &dispatching(&state, Action::Front)) }
             <section class="lab-editor" aria-label="Editor">
                 { text_bar(&state, &send) }
@@ -113,14 +113,14 @@ pub(crate) fn LabLanguage() -> Html {
                 { files_menu::trouble(&document.saved, &send) }
                 if document.is_read_only() {
                     { from_link(&state) }
-                } else if state.stage.is_none() && *document.text == *TEMPLATES[0].source {
+                } else if state.stage.is_none() && **document.text() == *TEMPLATES[0].source {
                     { welcome() }
                 }
                 <CodeEditor language={Language::Lab} label="Protocol" read_only={document.is_read_only()}
-                    text={document.text.clone()} problems={document.problems.clone()} {to_edit} {on_change}
+                    text={document.text().clone()} problems={diagnostics.clone()} {to_edit} {on_change}
                     keeps_history={state.is_replaced} {acting} {marks} {cause} run={state.run.run.digest}
                     remarks={remarks.iter().map(|remark| remark.line).collect::<Vec<_>>()} />
-                { problems(&document, hidden, &remarks) }
+                { problems(&state, &diagnostics, &remarks) }
                 { about() }
             </section>
             <section class="lab-check" aria-label="Check">
@@ -140,11 +140,11 @@ pub(crate) fn LabLanguage() -> Html {
 /// of a link does.
 fn intake(state: &Store, send: &Callback<frame::Command>) -> Html {
     let document = &state.document;
-    let is_invalid = document.program.is_none() && !document.is_read_only();
+    let is_invalid = state.parsed.program.is_none() && !document.is_read_only();
     let on_open =
         dispatching(state, |(_, text)| Action::Open(Opened::Text(text, CheckSetup::default())));
     html! {
-        <Intake home={Some(Destination::Lab)} invalid={is_invalid.then(|| document.text.clone())} {on_open} {send} />
+        <Intake home={Some(Destination::Lab)} invalid={is_invalid.then(|| document.text().clone())} {on_open} {send} />
     }
 }
 
@@ -174,7 +174,7 @@ fn run(state: &Store, player: &Player) -> Html {
 
     html! {
         <>
-            if state.document.program.is_none() {
+            if state.parsed.program.is_none() {
                 <p class="told">{ earlier(state) }</p>
             }
             <RunView player={player.clone()} maps={Maps::Worker} on_line={on_line(state)} {more} {other}

@@ -112,7 +112,7 @@ pub(crate) fn Programs(props: &ProgramsProps) -> Html {
 
     let notices = html! {
         <div class="lab-notices">
-            { frame::notice(state.notice.as_deref(), None, &send) }
+            { frame::notice(state.document.notice.as_deref(), None, &send) }
             { intake(&state, error.is_some(), &send) }
             { python::download(&state.python, set_python) }
         </div>

@@ -104,8 +104,8 @@ pub(crate) fn Sagas() -> Html {
             <div class="saga-bar">
                 { toolbar::view(&state, &dispatch) }
                 { intake(&state, &send) }
-                { files_menu::trouble(&state.saved, &send) }
-                { frame::notice(state.notice.as_deref(), toolbar::remedy(&state), &send) }
+                { files_menu::trouble(&state.document.saved, &send) }
+                { frame::notice(state.document.notice.as_deref(), toolbar::remedy(&state), &send) }
                 if !is_starting && state.front != Pane::Run {
                     { frame::pane_tabs(&tabs(&state)) }
                 }

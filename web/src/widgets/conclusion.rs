@@ -14,11 +14,7 @@ use coordinator_protocols::protocol::Decision;
 use yew::prelude::*;
 
 use crate::{
-    hooks::{
-        use_fix::use_fix,
-        use_safeguard::{Search, use_safeguard},
-        use_twins::use_twins,
-    },
+    hooks::{use_fix::use_fix, use_safeguard::use_safeguard, use_twins::use_twins},
     run::{
         model::{early_copy::EarlyCopy, labels, run::Run},
         store::{Dispatch, Move},
@@ -131,10 +127,7 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
     let retry = use_analysis(run, offers_everything, Retry::of);
 
     let search = use_safeguard(run, offers_everything);
-    let safeguard = match &search {
-        Search::Ended(found) => found.as_ref(),
-        Search::Pending => None,
-    };
+    let safeguard = search.output().and_then(Option::as_ref);
 
     // A fixed run can still be blocked. It then shows what the fix saved, rather than another fix.
     // The fix for a store without locks is one of the alternatives.
@@ -187,7 +180,7 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
         </>
     };
 
-    let is_pending = search == Search::Pending || fix_search.is_pending();
+    let is_pending = search.is_running() || fix_search.is_pending();
     let class = classes!(
         "conclusion",
         format!("is-{class}"),

@@ -260,7 +260,7 @@ mod tests {
     }
 
     fn next(check: &mut SagaCheck) -> Option<Reply<request::Saga>> {
-        core::iter::repeat_with(|| check.advance(&mut Figures::default(), &|| 0.0)).flatten().next()
+        core::iter::repeat_with(|| check.advance(&mut Figures::default(), &|| 0)).flatten().next()
     }
 
     /// Returns the verdict, whether it is pending, and whether fixes will follow.
@@ -299,7 +299,7 @@ mod tests {
     fn the_verdict_does_not_wait_for_the_fixes() {
         let mut check = check(1, "").unwrap();
         assert_eq!(verdict(next(&mut check)), (Verdict::Defects, false, true));
-        let last = check.advance(&mut Figures::default(), &|| 0.0);
+        let last = check.advance(&mut Figures::default(), &|| 0);
         assert!(matches!(last, Some(Reply::Done(_))));
         assert_eq!(verdict(last), (Verdict::Defects, false, false));
     }

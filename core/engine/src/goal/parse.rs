@@ -399,7 +399,10 @@ impl<'a> Parser<'a> {
     /// Parses a property id in parentheses.
     fn property(&mut self) -> Result<&'static str, ParseError> {
         let properties = Monitor::new(self.info, &self.setup).asking(&ON_REQUEST).properties();
-        self.one_of(&properties.iter().map(|(it, _)| it.id.code()).collect::<Vec<_>>(), "a property")
+        self.one_of(
+            &properties.iter().map(|(it, _)| it.id.code()).collect::<Vec<_>>(),
+            "a property",
+        )
     }
 
     fn one_of(

@@ -57,7 +57,7 @@ pub(super) fn definite_subject(setup: &Setup, set: ProcessSet) -> String {
 
 /// Names any one member of a group, such as `p1 or p2` or `any of the three participants`.
 pub(super) fn any_of(setup: &Setup, set: ProcessSet) -> String {
-    let group = counted_with(setup, set, ["either of the", "any of the"], |it| alternatives(it));
+    let group = counted_with(setup, set, ["either of the", "any of the"], alternatives);
     group.unwrap_or_else(|| either(setup, set))
 }
 
@@ -68,7 +68,7 @@ pub(super) fn either(setup: &Setup, set: ProcessSet) -> String {
 
 /// Describes a group by its size, if that reads better than a list of names.
 fn counted(setup: &Setup, set: ProcessSet, words: [&str; 2]) -> Option<String> {
-    counted_with(setup, set, words, |it| list(it))
+    counted_with(setup, set, words, list)
 }
 
 /// Like [`counted`]. `list` joins the parts of a group.

@@ -1,6 +1,5 @@
 //! Displays the progress or the answer of a preset question.
 
-use crate::run::model::preset::Preset;
 use std::rc::Rc;
 
 use coordinator_checker::CheckVerdict;
@@ -15,8 +14,8 @@ use crate::{
     hooks::use_search::SearchHandle,
     run::{
         model::{
-            preset::{Answer, Offer, ShortAnswer, Status, status},
-            search_state::{Stage},
+            preset::{Answer, Offer, Preset, ShortAnswer, Status, status},
+            search_state::Stage,
         },
         store::Dispatch,
     },

@@ -2,7 +2,7 @@
 
 mod edits;
 
-use std::{collections::BTreeSet, rc::Rc};
+use std::rc::Rc;
 
 use coordinator_engine::{
     scenario::{Link, query::decoded},

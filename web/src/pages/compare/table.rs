@@ -9,7 +9,7 @@ use super::{
     name_of,
     state::{Pane, State},
 };
-use crate::run::model::{initiator, labels};
+use crate::run::model::initiator;
 
 /// Renders the table and the list of values shared by all runs.
 pub(super) fn table(state: &State) -> Html {

@@ -5,7 +5,6 @@ use std::rc::Rc;
 use coordinator_design::{Bug, Pattern, find_pattern};
 use coordinator_engine::scenario::{Link, Scenario};
 use coordinator_explain::design::{Counterexample, DesignReport, DesignResult};
-use coordinator_input::unix_line_ends;
 use coordinator_worker::messages::{Reply, request};
 use yew::Reducible;
 
@@ -15,6 +14,7 @@ use super::{
 };
 use crate::{
     editor::{
+        document::{Document, Revision},
         frame::Command,
         part::Part,
         saved::{Location, SavedDocument, Storage},
@@ -61,10 +61,7 @@ impl Subject {
 
 #[derive(Clone)]
 pub(super) struct State {
-    pub(super) saved: SavedDocument,
-    /// The read-only source from a link, which is shown instead of the saved one.
-    pub(super) linked: Option<Rc<str>>,
-    pub(super) text: Rc<str>,
+    pub(super) document: Document,
     pub(super) check: Check,
     /// The broken rule or caveat whose story is shown.
     pub(super) subject: Option<Subject>,
@@ -73,7 +70,6 @@ pub(super) struct State {
     pub(super) run: Option<Rc<RunState>>,
     pub(super) hints: Hints,
     pub(super) front: Part,
-    pub(super) notice: Option<Rc<str>>,
     /// Whether the user has typed since a document or rule was chosen.
     pub(super) is_edited: bool,
     may_play: bool,
@@ -86,10 +82,10 @@ pub(super) enum Action {
     Type(String),
     /// Backs up the text and replaces it.
     Replace(Rc<str>),
-    /// The worker has answered about this source.
-    Heard(Rc<str>, Box<Reply<request::Design>>),
-    /// The check of this source has turned out to be long.
-    Lasts(Rc<str>),
+    /// The worker has answered about this revision.
+    Heard(Revision, Box<Reply<request::Design>>),
+    /// The check of this revision has turned out to be long.
+    Lasts(Revision),
     Stop,
     Retry,
     /// Shows the story and run of a subject, or the run without faults.
@@ -124,8 +120,12 @@ impl State {
             }
         }
 
-        let saved = SavedDocument::open(storage, Location::Design(pattern));
-        let text = unix(linked.as_ref().unwrap_or_else(|| saved.text()));
+        let mut document = Document::new(SavedDocument::open(storage, Location::Design(pattern)));
+        document.notice = notice;
+        if let Some(source) = linked {
+            document.read(&source);
+        }
+
         let front = if matches!(content, Content::Saved | Content::Source(_)) {
             Part::Editor
         } else {
@@ -133,28 +133,25 @@ impl State {
         };
 
         Self {
-            check: Check::of(&text),
-            saved,
-            linked,
-            text,
+            check: Check::of(document.text()),
+            document,
             subject: None,
             expected: None,
             run,
             hints: Hints::default(),
             front,
-            notice,
             is_edited: false,
             may_play,
         }
     }
 
     pub(super) fn title(&self) -> String {
-        name_of(&self.text, "design").unwrap_or("Untitled").into()
+        name_of(self.document.text(), "design").unwrap_or("Untitled").into()
     }
 
     /// Returns the pattern that the document started as, and its bug unless it is the fix.
     pub(super) fn pattern(&self) -> Option<(&'static Pattern, Option<&'static Bug>)> {
-        let Location::Design(id) = self.saved.location else { return None };
+        let Location::Design(id) = self.document.saved.location else { return None };
         find_pattern(id?)
     }
 
@@ -183,7 +180,7 @@ impl State {
     }
 
     pub(super) fn is_changed(&self) -> bool {
-        self.text != self.saved.starter
+        *self.document.text() != self.document.saved.starter
     }
 
     pub(super) fn next_hint(&self) -> Option<Hint> {
@@ -195,19 +192,22 @@ impl State {
     pub(super) fn current_run(&self) -> Option<&RunState> {
         let run = self.run.as_deref()?;
         let source = source_of(run.run.scenario())?;
-        (*source == *self.text || self.expected.as_ref().and_then(source_of) == Some(source))
-            .then_some(run)
+        (*source == **self.document.text()
+            || self.expected.as_ref().and_then(source_of) == Some(source))
+        .then_some(run)
     }
 
     /// Returns the source of the current run, if it is a weakened design. That source is never
     /// edited or saved.
     pub(super) fn weakened(&self) -> Option<&str> {
-        source_of(self.current_run()?.run.scenario()).filter(|source| **source != *self.text)
+        source_of(self.current_run()?.run.scenario())
+            .filter(|source| **source != **self.document.text())
     }
 
     /// Returns whether the lines that the current run names are those of the editor.
     pub(super) fn has_same_lines(&self) -> bool {
-        self.weakened().is_none_or(|source| source.lines().count() == self.text.lines().count())
+        self.weakened()
+            .is_none_or(|source| source.lines().count() == self.document.text().lines().count())
     }
 
     /// Returns whether the run is not the one that the verdict describes.
@@ -246,7 +246,8 @@ impl State {
             self.current_run().map(|run| (run.link(), SHARED_RUN))
         };
         let of_run = shared.and_then(|(link, about)| Some((lab::of(&link)?, about)));
-        let of_source = || lab::of_source(SourceKind::Design, &self.text, &CheckSetup::default());
+        let of_source =
+            || lab::of_source(SourceKind::Design, self.document.text(), &CheckSetup::default());
         of_run
             .or_else(|| Some((of_source()?, SHARED_SOURCE)))
             .ok_or("The design is too long for a link. Save a file under Files.")
@@ -319,28 +320,30 @@ impl Reducible for State {
     type Action = Action;
 
     fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
+        let revision = self.document.revision();
         let mut next = Rc::unwrap_or_clone(self);
         match action {
             Action::Frame(Command::Run(action)) => next.act(action),
             Action::Frame(Command::Show(_)) => next.front = Part::Run,
-            Action::Frame(Command::Say(words)) => next.notice = Some(words),
-            Action::Frame(Command::Backups(change)) => next.saved.change_backups(&change),
-            Action::Frame(Command::Hush) => next.notice = None,
-            Action::Frame(Command::Refresh) => next.saved.refresh(),
+            Action::Frame(Command::Document(command)) => next.document.obey(command),
             Action::Front(part) => next.front = part,
             Action::Type(text) => {
-                next.saved.edit(&text, next.saved.now());
+                next.document.type_in(&text, next.document.saved.now());
                 next.is_edited = true;
             }
-            Action::Replace(_) if next.saved.is_too_large() => next.notice = Some(TOO_LARGE.into()),
+            Action::Replace(_) if next.document.saved.is_too_large() => {
+                next.document.notice = Some(TOO_LARGE.into());
+            }
             Action::Replace(text) => {
-                let has_backup = next.saved.replace(&unix(&text), next.saved.now());
-                next.notice = has_backup
-                    .then(|| "Your previous text is under Files, in “Earlier versions”.".into());
+                next.document.notice = None;
+                if next.document.replace(&text, next.document.saved.now()) {
+                    let words = "Your previous text is under Files, in “Earlier versions”.";
+                    next.document.notice.get_or_insert_with(|| words.into());
+                }
                 next.is_edited = false;
             }
-            Action::Heard(text, answer) if text == next.text => next.hear(*answer),
-            Action::Lasts(text) if text == next.text => next.check.prolong(),
+            Action::Heard(about, answer) if about == revision => next.hear(*answer),
+            Action::Lasts(about) if about == revision => next.check.prolong(),
             Action::Heard(..) | Action::Lasts(_) => {}
             Action::Stop => next.check.stop(),
             Action::Retry => {
@@ -357,12 +360,9 @@ impl Reducible for State {
                 }
             }
         }
-        next.notice = next.saved.notice.take().map(Rc::from).or(next.notice);
-        let text = unix(next.linked.as_ref().unwrap_or_else(|| next.saved.text()));
-        if text != next.text {
-            next.check = Check::of(&text);
+        if next.document.revision() != revision {
+            next.check = Check::of(next.document.text());
             (next.subject, next.expected) = (None, None);
-            next.text = text;
             next.act(RunAction::Transport(Transport::Pause));
         }
         next.into()
@@ -371,11 +371,6 @@ impl Reducible for State {
 
 fn source_of(scenario: &Scenario) -> Option<&str> {
     Some(scenario.design()?.source())
-}
-
-/// Returns a text as the editor and the parser see it.
-fn unix(text: &str) -> Rc<str> {
-    unix_line_ends(text.trim_start_matches('\u{feff}')).into()
 }
 
 #[cfg(test)]

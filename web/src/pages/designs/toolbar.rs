@@ -37,7 +37,7 @@ use crate::{
 const MENU: &str = "patterns";
 
 pub(super) fn view(state: &Store, send: &Callback<Command>) -> Html {
-    let has_own = state.saved.has_text();
+    let has_own = state.document.saved.has_text();
     html! {
         <>
             <div class="text-bar">
@@ -47,7 +47,7 @@ pub(super) fn view(state: &Store, send: &Callback<Command>) -> Html {
             </div>
             <Patterns />
             { files(state, send) }
-            if state.linked.is_some() {
+            if state.document.is_read_only() {
                 <p>{ "A design from a link." }{ has_own.then_some(" If you edit a copy, your own is kept under Files.") }</p>
                 <div class="design-task">
                     <button type="button" class="primary" onclick={adopt(state)}>{ "Edit a copy" }</button>
@@ -86,7 +86,7 @@ fn task(state: &Store, pattern: &Pattern, bug: Option<&Bug>) -> Html {
                 }
                 <a href={routes::learn::CATALOGUE}>{ "Common mistakes" }</a>
                 if is_changed {
-                    <button type="button" class="plain" onclick={on(state, Action::Replace(state.saved.starter.clone()))}>
+                    <button type="button" class="plain" onclick={on(state, Action::Replace(state.document.saved.starter.clone()))}>
                         { "Start again" }
                     </button>
                 }
@@ -153,17 +153,17 @@ pub(super) fn next_step(state: &State) -> Option<Html> {
 
 /// Returns the callback that backs up the user's own design, and replaces it with the open one.
 fn adopt(state: &Store) -> Callback<MouseEvent> {
-    let (text, state) = (state.text.clone(), state.dispatcher());
+    let (text, state) = (state.document.text().clone(), state.dispatcher());
     Callback::from(move |_| {
         let mut own = SavedDocument::open(&Browser, Location::Design(None));
         if own.is_too_large() {
-            return state.dispatch(Command::Say(TOO_LARGE.into()).into());
+            return state.dispatch(Command::say(TOO_LARGE.into()).into());
         }
         own.replace(&text, own.now());
         if own.has_refused {
             let words = "Browser storage has no room to keep your design, so it was not replaced. \
                          Under Files, choose “Export all my work”, then delete earlier versions.";
-            return state.dispatch(Command::Say(words.into()).into());
+            return state.dispatch(Command::say(words.into()).into());
         }
         page::navigate(&home());
     })
@@ -189,7 +189,7 @@ fn Patterns() -> Html {
 }
 
 fn files(state: &Store, send: &Callback<Command>) -> Html {
-    let text = state.text.clone();
+    let text = state.document.text().clone();
     let save = send.reform(move |_| {
         files_menu::download(&format!("{}.design", file_stem(&text, "design")), &text)
     });
@@ -202,12 +202,12 @@ fn files(state: &Store, send: &Callback<Command>) -> Html {
                     { item("Save as a file", "For “coordinator design check”, in a terminal or in CI", save) }
                     { state.pattern().map(|_| item("Copy to my design", "Your previous design is backed up", adopt(state))) }
                 </ul>
-                if state.linked.is_none() {
+                if !state.document.is_read_only() {
                     <label class="file">
                         <span>{ "Open a file" }</span>
                         <input type="file" accept=".design,text/plain" {onchange} />
                     </label>
-                    <files_menu::EarlierVersions location={state.saved.location.clone()} all={state.saved.versions.clone()}
+                    <files_menu::EarlierVersions location={state.document.saved.location.clone()} all={state.document.saved.versions.clone()}
                         name={|text: Rc<str>| summary_of(&text, "design")} on_open={dispatching(state, Action::Replace)} {send} />
                 }
             </>
@@ -222,7 +222,7 @@ pub(super) fn footer(state: &State) -> Html {
     html! {
         <p class="text-bar about">
             <span class={classes!("tag", tone)} aria-hidden="true">{ words.replace('`', "") }</span>
-            { files_menu::status(state.linked.is_none().then_some(&state.saved)) }
+            { files_menu::status(state.document.editable()) }
             { manual_link("designs", "Language reference") }
             <a class="wide-only" href={routes::lab::choice()}>{ "Write something else" }</a>
         </p>

@@ -14,6 +14,7 @@ use crate::{
     editor::{
         check_form::{Form, form, on_submit, start_button},
         dispatching,
+        document::DocumentCommand,
     },
     hooks::use_job::JobHandle,
     run::model::{job::JobState, labels},
@@ -34,7 +35,7 @@ pub(super) fn check(state: &Store, requests: &Requests, job: &JobHandle<request:
         }),
         size: state.setup().size,
         on_resize: dispatching(state, Action::Resize),
-        on_error: dispatching(state, Action::Say),
+        on_error: dispatching(state, |words| Action::Document(DocumentCommand::Say(words))),
     };
     html! {
         <>
@@ -52,7 +53,7 @@ pub(super) fn unanswered<R: Request>(
     cases: &[CaseReport],
 ) -> Option<Html> {
     Some(match &job.job.state {
-        _ if state.document.program.is_none() => {
+        _ if state.parsed.program.is_none() => {
             html! { <p class="about">{ "Fix the errors before checking the program." }</p> }
         }
         JobState::Running(_) => {

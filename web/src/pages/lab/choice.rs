@@ -11,6 +11,7 @@ use yew::prelude::*;
 
 use crate::{
     editor::{
+        document::DocumentCommand,
         frame::{self, Command, Frame},
         intake::Intake,
         languages::Entry,
@@ -30,14 +31,14 @@ pub(crate) fn Choice() -> Html {
     use_pasted_link(follow);
     let (notice, update) = (use_state(|| None), use_force_update());
     let send = use_callback(notice.setter(), move |command: Command, notice| match command {
-        Command::Say(words) => notice.set(Some(words)),
-        Command::Hush => notice.set(None),
-        Command::Refresh => update.force_update(),
+        Command::Document(DocumentCommand::Say(words)) => notice.set(Some(words)),
+        Command::Document(DocumentCommand::Hush) => notice.set(None),
+        Command::Document(DocumentCommand::Refresh) => update.force_update(),
         _ => {}
     });
 
     let on_open = send.reform(|_| {
-        Command::Say("The Lab does not recognise this text. Choose what to write first.".into())
+        Command::say("The Lab does not recognise this text. Choose what to write first.".into())
     });
     let link = |()| Ok((routes::lab::choice(), "The link opens this page."));
 

@@ -21,9 +21,9 @@ use crate::{
 /// Renders the toolbar above the editor.
 pub(super) fn text_bar(state: &Store, send: &Callback<Command>) -> Html {
     let document = &state.document;
-    let (text, say) = (document.text.clone(), send.reform(Command::Say));
+    let (text, say) = (document.text().clone(), send.reform(Command::say));
     let lesson = state.stage.as_ref().and_then(|open| Lesson::of_stage(&open.name));
-    let is_valid = document.program.is_some();
+    let is_valid = state.parsed.program.is_some();
     let on_format = Callback::from(move |_: MouseEvent| match format(&text) {
         Ok(formatted) if formatted != *text => write_whole(&text, &formatted),
         Ok(_) => say.emit("The source is already formatted.".into()),
@@ -39,7 +39,7 @@ pub(super) fn text_bar(state: &Store, send: &Callback<Command>) -> Html {
             if !document.is_read_only() {
                 { languages::selector(lesson.map_or(languages::Entry::Lab, languages::Entry::Stage)) }
             }
-            <strong>{ summary(&document.text) }</strong>
+            <strong>{ summary(document.text()) }</strong>
             { files_menu::status((!document.is_read_only()).then_some(&document.saved)) }
             if !document.is_read_only() {
                 <button type="button" onclick={on_format}>{ "Format" }</button>
@@ -61,10 +61,10 @@ fn menu(state: &Store, send: &Callback<Command>) -> Html {
         item(template.name, "", onclick)
     });
 
-    let text = document.text.clone();
+    let text = document.text().clone();
     let save = send.reform(move |_| files_menu::download(&file_name(&text), &text));
 
-    let (open, say) = (replace.clone(), send.reform(Command::Say));
+    let (open, say) = (replace.clone(), send.reform(Command::say));
     let on_file = files_menu::on_files(move |all| {
         for file in all {
             let (name, open, say) = (file.name(), open.clone(), say.clone());
@@ -85,7 +85,7 @@ fn menu(state: &Store, send: &Callback<Command>) -> Html {
         html! {
             <>
                 if !document.is_read_only() {
-                    <files_menu::EarlierVersions location={document.saved.location.clone()} all={document.versions.clone()}
+                    <files_menu::EarlierVersions location={document.saved.location.clone()} all={document.saved.versions.clone()}
                         name={|text: Rc<str>| summary(&text)} on_open={&replace} {send} />
                     if state.stage.is_some() {
                         <p class="about">

@@ -1,12 +1,13 @@
 //! Connects the Lab's state to the URL, stage downloads and the editor.
 
-use gloo_timers::callback::Timeout;
+use std::rc::Rc;
+
+use coordinator_lab::Diagnostic;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use super::{
     Store,
-    document::Document,
     guidance::{WarningFilter, line_to_edit},
     state::{Action, State},
 };
@@ -14,6 +15,7 @@ use crate::{
     editor::{code_editor, task::fetch},
     hooks::{
         use_hash_change::use_hash_change,
+        use_job::{REST_MS, use_latest_job},
         use_pasted_link::{follow, use_pasted_link},
     },
     platform::page,
@@ -22,9 +24,6 @@ use crate::{
         lab::{self, Opened},
     },
 };
-
-/// The idle time after typing before the run is updated.
-const REST_MS: u32 = 250;
 
 /// Opens URLs entered in the address bar, and makes the URL name the user's document, so that a
 /// reload opens it whatever other tabs have saved.
@@ -64,9 +63,8 @@ pub(super) fn use_address(state: &Store) {
 #[hook]
 pub(super) fn use_replay(state: &Store) {
     let dispatcher = state.dispatcher();
-    use_effect_with(state.document.text.clone(), |_| {
-        let timer = Timeout::new(REST_MS, move || dispatcher.dispatch(Action::Replay));
-        move || drop(timer)
+    use_latest_job(state.document.revision(), REST_MS, move |_| {
+        dispatcher.dispatch(Action::Replay);
     });
 }
 
@@ -97,23 +95,20 @@ pub(super) fn use_found(state: &Store, found: Option<String>) {
     });
 }
 
-/// Returns the document without the warnings that are irrelevant to the open stage.
+/// Returns the problems without the warnings that are irrelevant to the open stage.
 #[hook]
-pub(super) fn use_filtered_document(state: &State) -> Document {
+pub(super) fn use_filtered_problems(state: &State) -> Rc<[Diagnostic]> {
     let filter =
         use_memo(state.open_stage().cloned(), |stage| stage.as_deref().map(WarningFilter::new));
-    let mut document = state.document.clone();
-    if let Some(filter) = &*filter {
-        document.problems = filter.apply(&document.problems);
-    }
-    document
+    let all = &state.parsed.problems;
+    filter.as_ref().as_ref().map_or_else(|| all.clone(), |filter| filter.apply(all))
 }
 
 /// Scrolls to the line to edit when a stage opens. Returns that line while the starter code is
 /// unchanged.
 #[hook]
 pub(super) fn use_line_to_edit(state: &State) -> Option<u32> {
-    let (stage, source) = (state.open_stage().cloned(), state.document.text.clone());
+    let (stage, source) = (state.open_stage().cloned(), state.document.text().clone());
     let is_starter = stage.as_ref().is_some_and(|stage| *stage.start == *source);
     let line =
         *use_memo((stage.clone(), is_starter), |(stage, _)| line_to_edit(stage.as_ref()?, &source));

@@ -1,19 +1,25 @@
 //! Lists errors, warnings and notes, each linked to its location in the source.
 
+use coordinator_lab::Diagnostic;
 use coordinator_worker::messages::Remark;
 use yew::prelude::*;
 
-use super::document::Document;
+use super::state::State;
 use crate::{
-    editor::problems::{item, place},
+    editor::{
+        document::Document,
+        problems::{item, place},
+    },
     run::model::labels,
     widgets::controls::icon::{Icon, icon},
 };
 
-/// Renders the diagnostics, or a message that there are none, and the remarks from searches.
-pub(super) fn problems(document: &Document, hidden: usize, remarks: &[Remark]) -> Html {
-    let problems = &document.problems;
-    let is_wrong = document.program.is_none();
+/// Renders the diagnostics that are not hidden, or a message that there are none, and the remarks
+/// from searches.
+pub(super) fn problems(state: &State, problems: &[Diagnostic], remarks: &[Remark]) -> Html {
+    let document = &state.document;
+    let hidden = state.parsed.problems.len() - problems.len();
+    let is_wrong = state.parsed.program.is_none();
     let count = match (problems.len(), is_wrong) {
         (0, _) => "No errors".into(),
         (count, true) => labels::count(count, "error", "errors"),
@@ -39,7 +45,7 @@ pub(super) fn problems(document: &Document, hidden: usize, remarks: &[Remark]) -
             </p>
             if !problems.is_empty() || !remarks.is_empty() {
                 <ol>
-                    { for problems.iter().enumerate().map(|it| item(&document.text, document.is_read_only(), it)) }
+                    { for problems.iter().enumerate().map(|it| item(document.text(), document.is_read_only(), it)) }
                     { for remarks.iter().map(|it| remark(document, it)) }
                 </ol>
             }
@@ -50,11 +56,11 @@ pub(super) fn problems(document: &Document, hidden: usize, remarks: &[Remark]) -
 /// Renders a remark from a search.
 fn remark(document: &Document, Remark { line, start, end, words }: &Remark) -> Html {
     let part = *start as usize..*end as usize;
-    let code = document.text.get(part.clone()).and_then(|code| code.lines().next());
+    let code = document.text().get(part.clone()).and_then(|code| code.lines().next());
     let code = code.unwrap_or_default().trim_end_matches([' ', '{']);
     html! {
         <li class="has-remark">
-            { place(&document.text, "Note", (*line, part), &format!("`{code}` {words}")) }
+            { place(document.text(), "Note", (*line, part), &format!("`{code}` {words}")) }
         </li>
     }
 }

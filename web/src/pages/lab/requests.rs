@@ -35,7 +35,7 @@ pub(crate) struct Requests {
 impl Requests {
     /// Builds the requests for the current state.
     pub(crate) fn new(state: &State, last_check: Option<&request::Check>) -> Self {
-        let Some(program) = &state.document.program else { return Self::default() };
+        let Some(program) = &state.parsed.program else { return Self::default() };
         if !state.is_followed() {
             return Self::default();
         }

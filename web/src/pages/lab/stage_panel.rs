@@ -30,7 +30,7 @@ use crate::{
     hooks::use_progress::use_progress_changes,
     platform::{focus, progress},
     routes,
-    run::model::{job::JobState, labels},
+    run::model::job::JobState,
     widgets::{
         controls::icon::{Icon, IconButton, icon},
         rich_text::rich,

@@ -13,18 +13,19 @@ use coordinator_lab::TEMPLATES;
 use coordinator_learn::stage::Stage;
 use yew::Reducible;
 
-use super::{document::Document, model_run::ModelRun};
-pub(crate) use crate::editor::{part::Part, saved::BackupChange};
+use super::{model_run::ModelRun, parsed::Parsed};
+pub(crate) use crate::editor::part::Part;
 use crate::{
     editor::{
         defaults::first_search,
+        document::{Document, DocumentCommand},
         frame::Command,
         saved::{SavedDocument, Storage},
         shown_at::shown_at,
     },
     routes::lab::{self, CheckSetup, Opened, SourceKind},
     run::{
-        model::{labels, system::Change},
+        model::system::Change,
         store::{Action as RunAction, Acts, Edit, Move, State as RunState},
     },
 };
@@ -39,6 +40,7 @@ const WITHOUT_RUN: &str = "The link opens this program without a run. It contain
 pub(crate) struct State {
     /// The source and its earlier versions.
     pub(crate) document: Document,
+    pub(crate) parsed: Parsed,
     /// Whether the last change of the source was a replacement, which the editor can undo.
     pub(crate) is_replaced: bool,
     /// The run of the last valid source, with its cursor.
@@ -54,8 +56,6 @@ pub(crate) struct State {
     pub(crate) front: Part,
     /// The selected diagram.
     pub(crate) drawing: Drawing,
-    /// A sentence about the last action.
-    pub(crate) notice: Option<Rc<str>>,
     /// The storage of the size and the settings, or `None` if they are not stored.
     storage: Option<&'static dyn Storage>,
 }
@@ -92,8 +92,7 @@ pub(crate) enum Action {
     Type(String, f64),
     /// Keeps the source as a version, and replaces it.
     Replace(Rc<str>, f64),
-    /// Changes the earlier versions.
-    Backups(BackupChange),
+    Document(DocumentCommand),
     /// Keeps the source as the last passing solution of the open stage.
     Pass,
     /// Opens the content of a URL.
@@ -130,10 +129,6 @@ pub(crate) enum Action {
     ShowParting,
     /// Goes to a cursor of the model's run.
     SeekModel(u32),
-    /// Shows a notice.
-    Say(Rc<str>),
-    /// Dismisses the notice.
-    Hush,
 }
 
 impl From<Command> for Action {
@@ -141,10 +136,8 @@ impl From<Command> for Action {
         match command {
             Command::Run(action) => Self::Run(action),
             Command::Show(screen) => Self::Front(Part::of(screen)),
-            Command::Say(words) => Self::Say(words),
-            Command::Hush => Self::Hush,
-            Command::Refresh => Self::Replay,
-            Command::Backups(change) => Self::Backups(change),
+            Command::Document(DocumentCommand::Refresh) => Self::Replay,
+            Command::Document(command) => Self::Document(command),
         }
     }
 }
@@ -153,8 +146,9 @@ impl State {
     /// Creates the state. If the source has errors, the run uses a valid earlier version or the
     /// first template.
     pub(crate) fn new(document: Document) -> Self {
-        let mut versions = document.versions.all().iter();
-        let program = document
+        let parsed = Parsed::of(&document);
+        let mut versions = document.saved.versions.all().iter();
+        let program = parsed
             .program
             .clone()
             .or_else(|| versions.find_map(|version| Program::parse(&version.text).ok()))
@@ -162,6 +156,7 @@ impl State {
         let run = Rc::new(RunState::new(&Link::new(first_run(&program))));
         Self {
             document,
+            parsed,
             is_replaced: false,
             run,
             origin: None,
@@ -169,7 +164,6 @@ impl State {
             stage: None,
             front: Part::default(),
             drawing: Drawing::default(),
-            notice: None,
             storage: None,
         }
     }
@@ -177,7 +171,7 @@ impl State {
     /// Returns whether the run matches the current source.
     pub(crate) fn is_followed(&self) -> bool {
         let played = &self.run.run.scenario().program;
-        self.document.program.is_some() && *played == self.document.program
+        self.parsed.program.is_some() && *played == self.parsed.program
     }
 
     /// Returns the run to send with a check.
@@ -217,7 +211,7 @@ impl State {
             return Ok((url, WITH_RUN));
         }
 
-        let url = lab::of_source(SourceKind::Protocol, &now.document.text, &setup);
+        let url = lab::of_source(SourceKind::Protocol, now.document.text(), &setup);
         Ok((
             url.ok_or("This program is too long for a link. Save it as a file instead.")?,
             WITHOUT_RUN,
@@ -227,10 +221,11 @@ impl State {
     /// Simulates the current source if it is valid, preserving votes, faults and the cursor where
     /// possible.
     fn replay(&mut self) {
+        self.parsed.follow(&self.document);
         if self.is_followed() {
             return;
         }
-        let Some(program) = self.document.program.clone() else { return };
+        let Some(program) = self.parsed.program.clone() else { return };
 
         self.origin = self.origin.take().map(|origin| {
             with_program(&origin, &program).map_or_else(|_| first_run(&program), |(run, _)| run)
@@ -247,7 +242,9 @@ impl State {
         run.furthest = run.cursor;
 
         self.run = Rc::new(run);
-        self.notice = lost.map(Into::into).or_else(|| self.notice.take());
+        if let Some(words) = lost {
+            self.document.notice = Some(words.into());
+        }
     }
 
     fn act(&mut self, action: RunAction) {
@@ -270,7 +267,8 @@ impl State {
     fn put_away(&mut self) {
         if self.document.is_read_only() {
             self.document.put_away();
-            let program = self.document.program.clone().unwrap_or_else(first_program);
+            self.parsed.follow(&self.document);
+            let program = self.parsed.program.clone().unwrap_or_else(first_program);
             self.run = Rc::new(RunState::new(&Link::new(first_run(&program))));
             self.origin = None;
         }
@@ -285,11 +283,13 @@ impl State {
             }
             Opened::Text(text, setup) => {
                 self.document.read(&text);
+                self.parsed.follow(&self.document);
                 self.set_up(setup);
             }
             Opened::Run(link, setup) => {
                 if let Some(program) = &link.scenario.program {
                     self.document.read(program.text());
+                    self.parsed.follow(&self.document);
                     self.run = Rc::new(RunState::new(&link));
                     self.origin = None;
                     self.set_up_beside_run(setup);
@@ -308,7 +308,7 @@ impl State {
             | Opened::Shared(..)
             | Opened::Saga(_)
             | Opened::Design(_) => {}
-            Opened::Unreadable(why) => self.notice = Some(why.into()),
+            Opened::Unreadable(why) => self.document.notice = Some(why.into()),
         }
 
         self.replay();
@@ -317,8 +317,8 @@ impl State {
     /// Opens a witness at the step that shows the search's goal.
     fn show_found(&mut self, link: &str) {
         let Ok(link) = Link::parse(link) else { return };
-        if self.document.program.is_none() || link.scenario.program != self.document.program {
-            self.notice = Some(
+        if self.parsed.program.is_none() || link.scenario.program != self.parsed.program {
+            self.document.notice = Some(
                 "You have edited the program since the checker found this run. Run the check again.".into(),
             );
             return;
@@ -372,12 +372,9 @@ impl Reducible for State {
         let mut next = (*self).clone();
         let is_adopted = matches!(action, Action::Adopt(_));
         match action {
-            Action::Type(text, now) if !next.document.is_read_only() => {
-                next.document.type_in(&text, now);
-            }
-            Action::Type(..) => {}
-            Action::Replace(text, now) => next.document.update(|it| _ = it.replace(&text, now)),
-            Action::Backups(change) => next.document.update(|it| it.change_backups(&change)),
+            Action::Type(text, now) => next.document.type_in(&text, now),
+            Action::Replace(text, now) => _ = next.document.replace(&text, now),
+            Action::Document(command) => next.document.obey(command),
             Action::Pass => next.document.update(|it| it.pass(&it.text().clone())),
             Action::Open(opened) => next.open(opened),
             Action::Adopt(now) => {
@@ -406,20 +403,18 @@ impl Reducible for State {
             }
             Action::ShowParting => next.in_both(ModelRun::go_to_parting),
             Action::SeekModel(cursor) => next.in_both(|both| both.follow(1, cursor)),
-            Action::Say(words) => next.notice = Some(words),
-            Action::Hush => next.notice = None,
         }
 
+        next.parsed.follow(&next.document);
         if is_adopted {
             next.store_setup();
         } else {
             next.follow_setup(&self);
         }
         next.keep_beside();
-        if next.document.text != self.document.text {
+        if next.document.text() != self.document.text() {
             next.is_replaced = is_replacement;
         }
-        next.notice = next.document.saved.notice.take().map(Rc::from).or(next.notice);
         if next == *self { self } else { Rc::new(next) }
     }
 }

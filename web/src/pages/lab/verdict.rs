@@ -1,6 +1,5 @@
 //! The verdict of the Lab's check, with its counterexamples.
 
-use coordinator_engine::scenario::Link;
 use coordinator_worker::messages::request;
 use yew::prelude::*;
 
@@ -11,9 +10,7 @@ use super::{
     state::{Action, Part},
 };
 use crate::{
-    editor::{
-        verdict::{ABOUT, Headline},
-    },
+    editor::verdict::{ABOUT, Headline},
     hooks::use_job::JobHandle,
     platform::media::reduced_motion,
     routes::lab,

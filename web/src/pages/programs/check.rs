@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use coordinator_worker::messages::Checked;
 use yew::prelude::*;
 
 use super::{
@@ -42,7 +41,7 @@ pub(super) fn check(state: &Store, jobs: &Jobs) -> Html {
         }),
         size: state.size,
         on_resize: dispatching(state, Action::Resize),
-        on_error: dispatching(state, |why| Action::Frame(Command::Say(why))),
+        on_error: dispatching(state, |why| Action::Frame(Command::say(why))),
     };
 
     let is_current = |result: &&Of<Rc<CheckResult>>| {

@@ -1,10 +1,9 @@
 //! Starts and stops the runner's jobs, one at a time.
 
-use std::{cell::RefCell, future::Future, rc::Rc};
+use std::{future::Future, rc::Rc};
 
 use coordinator_engine::{explore::SearchSettings, scenario::Scenario, simulate::anchored};
 use coordinator_program::Outcome;
-use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use super::{
@@ -13,28 +12,28 @@ use super::{
     requests::{Checks, Program},
     state::{Action, Finished, Of, State, Work},
 };
-use crate::platform::runner::{Error, Monitor};
+use crate::{
+    hooks::use_job::{LongJob, use_long_job},
+    platform::runner::{Error, Monitor},
+};
 
 /// Starts and stops requests.
 #[derive(Clone)]
 pub(super) struct Jobs {
     dispatch: UseReducerDispatcher<State>,
-    monitor: Rc<RefCell<Option<Monitor>>>,
+    job: LongJob,
 }
 
 impl PartialEq for Jobs {
     fn eq(&self, other: &Self) -> bool {
-        Rc::ptr_eq(&self.monitor, &other.monitor)
+        self.job == other.job
     }
 }
 
 /// Returns the handle for requests, and sends edited runs to the runner.
 #[hook]
 pub(super) fn use_jobs(state: &Store) -> Jobs {
-    let jobs = Jobs { dispatch: state.dispatcher(), monitor: use_mut_ref(|| None) };
-
-    let unmounted = jobs.clone();
-    use_effect_with((), move |()| move || unmounted.abort());
+    let jobs = Jobs { dispatch: state.dispatcher(), job: use_long_job(()) };
 
     let (editing, now) = (jobs.clone(), state.clone());
     use_effect_with(state.wanted.clone(), move |wanted| {
@@ -93,14 +92,8 @@ impl Jobs {
     }
 
     pub(super) fn stop(&self) {
-        self.abort();
+        self.job.cancel();
         self.dispatch.dispatch(Action::Stop);
-    }
-
-    fn abort(&self) {
-        if let Some(monitor) = self.monitor.take() {
-            monitor.abort();
-        }
     }
 
     fn start<F: Future<Output = Result<Finished, Error>> + 'static>(
@@ -115,13 +108,12 @@ impl Jobs {
             return;
         }
 
-        self.abort();
+        self.job.cancel();
         let [progress, print, dispatch] = [(); 3].map(|()| self.dispatch.clone());
         let monitor = Monitor::new(
             Callback::from(move |now| progress.dispatch(Action::Progress(now))),
             Callback::from(move |line| print.dispatch(Action::Print(line))),
         );
-        self.monitor.replace(Some(monitor.clone()));
         dispatch.dispatch(Action::Start(work));
 
         let job = job(Program {
@@ -131,11 +123,7 @@ impl Jobs {
             size: state.size,
             monitor: monitor.clone(),
         });
-        spawn_local(async move {
-            let result = job.await;
-            if !monitor.is_aborted() {
-                dispatch.dispatch(Action::Finish(source, result));
-            }
-        });
+        let finish = move |result| dispatch.dispatch(Action::Finish(source, result));
+        self.job.start_in_sandbox(monitor, job, finish);
     }
 }

@@ -8,7 +8,6 @@ use coordinator_engine::{
     scenario::{FIRST, Scenario},
 };
 use coordinator_explain::report::CaseReport;
-use coordinator_input::unix_line_ends;
 use coordinator_learn::{
     program_task::ProgramTask,
     solution::{Language, Slot},
@@ -21,6 +20,7 @@ use yew::Reducible;
 use super::{Content, grading::TaskReport, material::Material};
 use crate::{
     editor::{
+        document::Document,
         frame::Command,
         part::Part,
         python::Python,
@@ -53,10 +53,10 @@ pub(super) const MAX_OUTPUT: usize = 500;
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct State {
     storage: &'static dyn Storage,
-    /// The user's program, or `None` if one from a link is open.
-    pub(super) document: Option<SavedDocument>,
-    /// The source of a link that has no run.
-    linked: Option<(Language, Rc<str>)>,
+    /// The user's program. While a link is open there is none, and the link's source is shown.
+    pub(super) document: Document,
+    /// The language of a link that has no run.
+    linked_language: Option<Language>,
     owners: Owners,
     /// The task or example, or `None` while it loads.
     pub(super) material: Option<Result<Material, String>>,
@@ -92,7 +92,6 @@ pub(super) struct State {
     pub(super) output: Rc<Vec<String>>,
     pub(super) front: Part,
     pub(super) tab: Tab,
-    pub(super) notice: Option<Rc<str>>,
 }
 
 /// A value and the source that produced it.
@@ -191,15 +190,17 @@ impl State {
             }
         };
 
-        let (played, linked) = match shared {
-            Some(Shared::Recording(link)) => (Some(Played::recorded(link)), None),
-            Some(Shared::Source(language, text)) => {
-                (None, Some((*language, unix_line_ends(text).into())))
+        let (played, linked_language, linked) = match shared {
+            Some(Shared::Recording(link)) => {
+                let source = link.scenario.program.as_ref().and_then(|program| program.source());
+                (Some(Played::recorded(link)), None, source.map(|it| &*it.text))
             }
-            None => (None, None),
+            Some(Shared::Source(language, text)) => (None, Some(*language), Some(&**text)),
+            None => (None, None, None),
         };
-        let document = slot.map(|slot| SavedDocument::open(storage, Location::Program(slot)));
-        let front = match &document {
+
+        let saved = slot.map(|slot| SavedDocument::open(storage, Location::Program(slot)));
+        let front = match &saved {
             None if played.is_some() => Part::Run,
             // A new task begins with its specification.
             Some(it) if slot.is_some_and(|slot| slot.task.is_some()) && !it.has_text() => {
@@ -207,6 +208,11 @@ impl State {
             }
             _ => Part::Editor,
         };
+        let mut document = Document::new(saved.unwrap_or_else(SavedDocument::unsaved));
+        if slot.is_none() {
+            document.read(linked.unwrap_or_default());
+        }
+
         let usual = (setup.settings.goal == Goal::Violated).then_some(ProtocolFamily::AtomicCommit);
         let family = played.as_ref().map(Played::family).or(usual);
         let (least, most) = described_run(played.as_ref()).info().participants;
@@ -214,7 +220,7 @@ impl State {
         let state = Self {
             storage,
             document,
-            linked,
+            linked_language,
             owners: Owners::new(),
             material: None,
             shows_answer: false,
@@ -236,25 +242,23 @@ impl State {
             failure: None,
             error: None,
             output: Rc::default(),
-            notice: None,
         };
-        state.with_linked_source()
+        state.with_linked_source(linked)
     }
 
-    /// Returns the source of the link that was opened, until the program runs.
-    fn linked_source(&self) -> Option<Rc<str>> {
-        let recorded = self.recorded_source().and(self.played.as_ref()).map(|it| &it.source);
-        recorded.or_else(|| Some(&self.linked.as_ref()?.1)).cloned()
+    /// Returns the user's saved program, unless a link is open.
+    pub(super) fn own(&self) -> Option<&SavedDocument> {
+        self.slot().map(|_| &self.document.saved)
     }
 
     fn store_setup(&self) {
-        if let Some(document) = &self.document {
+        if let Some(document) = self.own() {
             stored_setup::write(self.storage, &document.location, &self.setup());
         }
     }
 
     pub(super) fn slot(&self) -> Option<Slot> {
-        let Location::Program(slot) = self.document.as_ref()?.location else { return None };
+        let Location::Program(slot) = self.document.saved.location else { return None };
         Some(slot)
     }
 
@@ -291,30 +295,22 @@ impl State {
     /// Returns the language, unless it is one that cannot run in the browser.
     pub(super) fn language(&self) -> Option<Language> {
         let recorded = || Language::of(&self.recorded_source()?.language);
-        let linked = self.linked.as_ref().map(|(language, _)| *language);
-        self.slot().map(|slot| slot.language).or(linked).or_else(recorded)
+        self.slot().map(|slot| slot.language).or(self.linked_language).or_else(recorded)
     }
 
-    /// Returns the source in the editor.
+    /// Returns the source in the editor, unless it has not loaded or a link lacks it.
     pub(super) fn source(&self) -> Option<Rc<str>> {
-        match (&self.document, self.task()) {
-            (Some(_), Some(task)) if self.shows_answer => {
-                Some(task.answer.get(self.language()?).into())
-            }
-            (Some(document), _) => {
-                Some(document.text().clone()).filter(|it| document.has_text() || !it.is_empty())
-            }
-            (None, _) => self.linked_source(),
-        }
+        let is_typed = self.document.editable().is_some_and(SavedDocument::has_text);
+        Some(self.document.text().clone()).filter(|text| is_typed || !text.is_empty())
     }
 
     /// Returns whether the editor shows `source`.
     pub(super) fn is_current(&self, source: &str) -> bool {
-        self.source().unwrap_or_default().as_ref() == source
+        **self.document.text() == *source
     }
 
     pub(super) const fn is_read_only(&self) -> bool {
-        self.document.is_none() || self.shows_answer
+        self.document.is_read_only()
     }
 
     /// Returns whether the source may be sent to the runner. That of a link may not.
@@ -349,12 +345,12 @@ impl State {
     }
 
     fn load(&mut self, material: Result<Material, String>) {
-        match (&material, self.language(), &mut self.document) {
-            (Ok(material), Some(language), Some(document)) => {
-                document.starter = material.starter(language).into();
+        match (&material, self.slot()) {
+            (Ok(material), Some(slot)) => {
+                self.document.update(|it| it.starter = material.starter(slot.language).into());
             }
-            (Err(why), _, Some(document)) if document.has_text() => {
-                self.notice = Some(why.as_str().into());
+            (Err(why), Some(_)) if self.document.saved.has_text() => {
+                self.document.notice = Some(why.as_str().into());
             }
             _ => {}
         }
@@ -393,24 +389,17 @@ impl State {
             Command::Run(action) => self.act(action),
             Command::Show(Screen::Play) => self.show_tab(Tab::Run),
             Command::Show(_) => self.show_tab(Tab::Rules),
-            Command::Say(words) => self.notice = Some(words),
-            Command::Backups(change) => {
-                self.document.iter_mut().for_each(|it| it.change_backups(&change));
-            }
-            Command::Hush => self.notice = None,
-            Command::Refresh => self.document.iter_mut().for_each(SavedDocument::refresh),
+            Command::Document(command) => self.document.obey(command),
         }
     }
 
     fn start(&mut self, work: Work) {
         self.remember_owner(work);
-        if !self.shows_answer
-            && let Some(document) = &self.document
-        {
+        if let Some(document) = self.document.editable() {
             document.set_imported(Imported::Free);
         }
         self.running = Some((work, Progress::default()));
-        (self.error, self.unfinished, self.notice) = (None, None, None);
+        (self.error, self.unfinished, self.document.notice) = (None, None, None);
         self.output = Rc::default();
         if work == Work::Check {
             (self.checked, self.wanted) = (None, None);
@@ -428,8 +417,7 @@ impl Reducible for State {
         let is_typed = matches!(action, Action::Type(_));
         match action {
             Action::Loaded(material) => next.load(material),
-            Action::Type(_) if next.is_read_only() => {}
-            Action::Type(text) => next.document.iter_mut().for_each(|it| it.edit(&text, it.now())),
+            Action::Type(text) => next.document.type_in(&text, next.document.saved.now()),
             Action::PasteOver => next.owners.is_pasting_over = true,
             Action::Replace(source) => next.replace(&source),
             Action::StartFrom(task, source) => next.start_from(task, &source),
@@ -459,7 +447,7 @@ impl Reducible for State {
             Action::Print(_) => return self,
             Action::Finish(source, result) => next.finish(source, result),
             Action::FailEarly(judged) => {
-                next.notice = next.judge(&judged).err().map(|error| error.message.into());
+                next.document.notice = next.judge(&judged).err().map(|error| error.message.into());
             }
             Action::Stop => {
                 next.unfinished = next.running.take().map(|(work, _)| work);
@@ -467,7 +455,8 @@ impl Reducible for State {
             }
             Action::Play(Of { source, value }) => {
                 next.show_tab(Tab::Run);
-                next.notice = next.play(source, &value).err().map(|error| error.message.into());
+                next.document.notice =
+                    next.play(source, &value).err().map(|error| error.message.into());
             }
             Action::Front(part) => next.front = part,
             Action::Frame(command) => next.obey(command),
@@ -477,8 +466,6 @@ impl Reducible for State {
         if next.setup() != self.setup() {
             next.store_setup();
         }
-        let notice = next.document.as_mut().and_then(|it| it.notice.take());
-        next.notice = notice.map(Rc::from).or(next.notice);
         if next == *self { self } else { Rc::new(next) }
     }
 }

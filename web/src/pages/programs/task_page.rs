@@ -28,7 +28,7 @@ use crate::{
 
 /// Renders the title, the goal and the main button. `menu` is the Files menu.
 pub(super) fn header(state: &Store, jobs: &Jobs, menu: Html) -> Html {
-    let solution = state.document.as_ref();
+    let solution = state.own();
     let lesson = state.task().and_then(|task| Lesson::numbered(task.number));
     let goal = state.checklist().map(|checklist| checklist.goal.as_str());
 

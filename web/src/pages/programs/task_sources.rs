@@ -49,8 +49,7 @@ pub(super) fn welcome(state: &Store, earlier: &Earlier) -> Html {
         return html! { <p class="welcome">{ words }</p> };
     }
 
-    let has_begun =
-        state.document.as_ref().is_some_and(|it| it.has_text() && !it.text().is_empty());
+    let has_begun = state.own().is_some_and(|it| it.has_text() && !it.text().is_empty());
     if has_begun || state.shows_answer {
         return html! {};
     }

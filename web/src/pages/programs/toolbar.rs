@@ -28,7 +28,7 @@ use crate::{
 
 /// Renders the toolbar of a program that belongs to no task. `menu` is the Files menu.
 pub(super) fn text_bar(state: &Store, jobs: &Jobs, menu: Html) -> Html {
-    let editable = if state.is_read_only() { None } else { state.document.as_ref() };
+    let editable = state.document.editable();
     html! {
         <div class="text-bar">
             { files_menu::button() }
@@ -89,7 +89,7 @@ pub(super) fn menu(
         html! {
             <>
                 { of_task }
-                { state.document.as_ref().map(|document| versions(state, document, send)) }
+                { state.own().map(|document| versions(state, document, send)) }
                 <h2>{ "Your computer" }</h2>
                 if let Some(save) = save {
                     <ul>{ save }</ul>
@@ -140,7 +140,7 @@ fn on_file(state: &Store, worker: &WorkerHandle) -> Callback<Event> {
                 }
             }
             Err(why) => {
-                dispatch.emit(Command::Say(format!("Could not open {name}. {why}").into()).into());
+                dispatch.emit(Command::say(format!("Could not open {name}. {why}").into()).into());
             }
         };
         files::read(file, Callback::from(done));
@@ -166,7 +166,7 @@ pub(super) fn opened(slot: Option<Slot>, name: &str, text: &str) -> Action {
     } else {
         return Action::Replace(text.into());
     };
-    Command::Say(why.into()).into()
+    Command::say(why.into()).into()
 }
 
 /// Renders the banner of a link, the model answer or unreadable saved data.
@@ -175,7 +175,7 @@ pub(super) fn banner(
     on_copy: &Callback<(Language, Shared, CheckSetup)>,
     send: &Callback<Command>,
 ) -> Html {
-    match &state.document {
+    match state.own() {
         None => from_link(state, on_copy),
         Some(_) if state.shows_answer => frame::banner(
             "This is the model answer. You can run and check it. Your own code is unchanged.",

@@ -192,10 +192,8 @@ pub(super) enum Problem {
 /// The latest result, which is kept on screen while a later revision is checked.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Check {
-    /// The number of changes to the input and the settings.
-    pub(super) revision: u32,
-    /// The revision that the result belongs to.
-    answered: Option<u32>,
+    /// Whether the result belongs to the current revision of the document.
+    is_current: bool,
     /// The number of states of the search in progress.
     pub(super) states: u32,
     pub(super) problem: Option<Problem>,
@@ -218,14 +216,14 @@ pub(super) struct Check {
 }
 
 impl Check {
-    /// Returns the empty check of the next revision.
-    pub(super) fn next(&self) -> Self {
-        Self { revision: self.revision.wrapping_add(1), ..Self::default() }
+    /// Marks the result as out of date.
+    pub(super) const fn outdate(&mut self) {
+        (self.is_current, self.states) = (false, 0);
     }
 
     /// Returns whether the result belongs to an earlier revision, or there is none yet.
-    pub(super) fn is_stale(&self) -> bool {
-        self.answered != Some(self.revision)
+    pub(super) const fn is_stale(&self) -> bool {
+        !self.is_current
     }
 
     /// Returns the selected machine, or else the one that most needs attention.
@@ -285,7 +283,7 @@ impl Check {
 
     /// Replaces the result with the reason why the current revision could not be recorded.
     pub(super) fn fail(&mut self, problem: Problem) {
-        self.answered = Some(self.revision);
+        self.is_current = true;
         self.problem = Some(problem);
         self.machines.clear();
         self.review = None;
@@ -315,7 +313,7 @@ impl Check {
         }
 
         let before = if self.is_stale() { None } else { self.machine().cloned() };
-        self.answered = Some(self.revision);
+        self.is_current = true;
         self.machines.clear();
         self.review = None;
         self.states = 0;
@@ -394,7 +392,7 @@ mod tests {
         let mut check = Check::default();
         assert!(check.is_stale() && check.hear(Reply::Done(Json(answer))));
         assert_eq!(check.error(), Some(LineError { line: 3, message: "wrong" }));
-        check.revision += 1;
+        check.outdate();
         assert!(check.is_stale() && check.error().is_none());
     }
 

@@ -1,8 +1,6 @@
 //! Connects the view's state to the worker, the URL and the editor.
 
 use coordinator_worker::messages::request;
-use gloo_timers::callback::Timeout;
-use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use super::{
@@ -11,13 +9,15 @@ use super::{
 };
 use crate::{
     editor::{code_editor, python},
-    hooks::{use_hash_change::use_hash_change, use_job::LongJob, use_listener::use_listener},
+    hooks::{
+        use_hash_change::use_hash_change,
+        use_job::{LongJob, REST_MS, use_latest_job},
+        use_listener::use_listener,
+    },
     platform::{focus, page, runner::Monitor},
     routes::{self, lab::Opened, saga::Content},
 };
 
-/// The idle time after typing before the source is checked.
-const REST_MS: u32 = 250;
 /// The idle time for code, which takes longer to check.
 const CODE_REST_MS: u32 = 600;
 
@@ -25,44 +25,39 @@ const CODE_REST_MS: u32 = 600;
 /// stops a search.
 #[hook]
 pub(super) fn use_check(state: &Store) -> Callback<MouseEvent> {
-    let revision = state.check.revision;
-    let job = use_memo(revision, |_| LongJob::default());
-    let (now, started) = (state.clone(), (*job).clone());
-    use_effect_with(revision, move |_| {
-        let rest = if now.language().is_some() { CODE_REST_MS } else { REST_MS };
-        let monitor = Monitor::new(Callback::noop(), Callback::noop());
-        let (rest, own) = (if now.is_typing { rest } else { 0 }, monitor.clone());
-        let timer = Timeout::new(rest, move || spawn_local(check(now, started, own)));
-        move || {
-            drop(timer);
-            monitor.abort();
-        }
-    });
+    let rest = if state.language().is_some() { CODE_REST_MS } else { REST_MS };
+    let now = state.clone();
+    let rest = if state.is_typing { rest } else { 0 };
+    let job = use_latest_job(state.document.revision(), rest, move |job| check(now, job));
 
     let language = if state.check.needs_python() { state.language() } else { None };
     let set_python = dispatching(state, Action::Python);
     python::use_engine(language, state.owner(), &state.python, set_python, ".saga-findings");
 
-    use_callback((*job).clone(), |_, job| {
+    use_callback(job, |_, job| {
         job.stop();
     })
 }
 
 /// Records the code of one revision if it has any, and then starts the search.
-async fn check(state: Store, job: LongJob, monitor: Monitor) {
-    let (revision, settings) = (state.check.revision, state.settings);
-    let input = match state.language() {
-        Some(language) => code::record(language, &state, &monitor).await,
-        None => Ok(state.input()),
+fn check(state: Store, job: &LongJob) {
+    let (revision, settings) = (state.document.revision(), state.settings);
+    let (dispatcher, searching) = (state.dispatcher(), job.clone());
+    let search = move |input| match input {
+        Ok(input) => searching.start(request::Saga { input, settings }, move |reply| {
+            dispatcher.dispatch(Action::Heard(revision, Box::new(reply)));
+        }),
+        Err(problem) => dispatcher.dispatch(Action::Unrecorded(revision, problem)),
     };
-    match input {
-        _ if monitor.is_aborted() => {}
-        Ok(input) => {
-            let heard = dispatching(&state, move |it| Action::Heard(revision, Box::new(it)));
-            job.start(request::Saga { input, settings }, move |reply| heard.emit(reply));
-        }
-        Err(problem) => state.dispatch(Action::Unrecorded(revision, problem)),
-    }
+
+    let Some(language) = state.language() else { return search(Ok(state.input())) };
+    let monitor = Monitor::new(Callback::noop(), Callback::noop());
+    let watched = monitor.clone();
+    job.start_in_sandbox(
+        monitor,
+        async move { code::record(language, &state, &watched).await },
+        search,
+    );
 }
 
 /// Opens the URLs that the user enters, and makes a reload open the user's own file once that is
@@ -76,7 +71,7 @@ pub(super) fn use_address(state: &Store) {
         }
     });
 
-    use_effect_with((state.shared.is_some(), state.check.revision), move |(is_shared, _)| {
+    use_effect_with((state.shared.is_some(), state.document.revision()), move |(is_shared, _)| {
         match (!is_shared).then(|| routes::lab::parse(&page::fragment())) {
             Some(Opened::Saga(Content::Template(_))) => url.replace(&routes::saga::home()),
             Some(Opened::Saga(Content::Run(..))) => url.push(&routes::saga::home()),
@@ -88,7 +83,7 @@ pub(super) fn use_address(state: &Store) {
 /// Gives the run a history entry, so that the browser's Back button returns to the findings.
 #[hook]
 pub(super) fn use_run_history(state: &Store) {
-    let now = (state.front == Pane::Run, state.check.revision);
+    let now = (state.front == Pane::Run, state.document.revision());
     let before = use_mut_ref(|| now);
     use_effect_with(now, move |&(is_run, revision)| {
         let (was_run, old_revision) = before.replace((is_run, revision));

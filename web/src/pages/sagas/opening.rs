@@ -25,7 +25,7 @@ use crate::{
 const ASSUMPTIONS: &str = ".assumptions";
 
 fn say(dispatch: &Callback<Action>, words: &str) {
-    dispatch.emit(Command::Say(words.into()).into());
+    dispatch.emit(Command::say(words.into()).into());
 }
 
 /// Opens a definition, its assumptions, or both.

@@ -6,11 +6,13 @@ use coordinator_workflow::{
     Ending, Event, Injection, Move, Run, Script, StateId, TaskId, Workflow,
 };
 
+use crate::editor::document::Revision;
+
 /// The run of a finding whose fix has been applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Repair {
     /// The revision that the fix has produced.
-    pub(super) revision: u32,
+    pub(super) revision: Revision,
     /// The saga before the fix.
     pub(super) workflow: Rc<Workflow>,
     pub(super) run: Run,

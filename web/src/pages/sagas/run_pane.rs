@@ -50,7 +50,7 @@ fn downloads(name: &str, send: &Callback<Command>) -> Html {
     let send = send.clone();
     let dispatch = Dispatch::Pane(Callback::from(move |action| {
         if let RunAction::View(ViewChange::Say(message) | ViewChange::Complain(message)) = action {
-            send.emit(Command::Say(message));
+            send.emit(Command::say(message));
         }
     }));
 

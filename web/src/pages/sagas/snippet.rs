@@ -28,7 +28,7 @@ pub(super) fn view(props: &FindingsProps, code: &str, label: &str, copied: &'sta
     let saved = text.clone();
     let done = props.dispatch.reform(move |is_copied| {
         if is_copied {
-            Command::Say(copied.into()).into()
+            Command::say(copied.into()).into()
         } else {
             download("declaration.txt", &saved).into()
         }

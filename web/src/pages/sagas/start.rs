@@ -73,7 +73,7 @@ pub(super) fn Start(StartProps { open, dispatch }: &StartProps) -> Html {
             let text = typed.text().unwrap_or_default();
             if text.trim().is_empty() {
                 let words = "Paste a saga first, or open a file or an example.";
-                dispatch.emit(Command::Say(words.into()).into());
+                dispatch.emit(Command::say(words.into()).into());
             } else if open_text(&text, &dispatch) {
                 typed.set(None);
             }

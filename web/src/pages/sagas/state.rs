@@ -25,6 +25,7 @@ use super::{
 };
 use crate::{
     editor::{
+        document::{Document, DocumentCommand},
         frame::Command,
         python::Python,
         saved::{Draft, Location, SavedDocument, Storage},
@@ -89,8 +90,9 @@ pub(super) enum Offer {
 /// The state of the view.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct State {
-    pub(super) saved: SavedDocument,
-    /// The decoded text of `saved`.
+    /// The encoded draft. Its revision also changes with the settings.
+    pub(super) document: Document,
+    /// The decoded form of the saved text.
     pub(super) draft: Draft,
     /// The number of drafts opened before this one.
     pub(super) opened: u32,
@@ -113,7 +115,6 @@ pub(super) struct State {
     pub(super) detail: Option<Detail>,
     /// The number of actions that have removed the control which caused them.
     pub(super) refocus: u32,
-    pub(super) notice: Option<Rc<str>>,
     pub(super) offer: Option<Offer>,
     /// The finding to select again after an edit. It outlasts a syntax error.
     followed: Option<FindingKey>,
@@ -133,7 +134,7 @@ impl State {
             front: if draft.is_blank() { Pane::Start } else { Pane::Findings },
             draft,
             opened: 0,
-            saved,
+            document: Document::new(saved),
             shared: None,
             previous: None,
             check: Rc::default(),
@@ -145,7 +146,6 @@ impl State {
             jump: (0, 0),
             detail: None,
             refocus: 0,
-            notice: None,
             offer: None,
             followed: None,
             followed_row: None,
@@ -207,8 +207,8 @@ impl State {
 
     /// Marks the results as out of date, which starts a check.
     fn revise(&mut self, is_typing: bool) {
-        let check = Rc::make_mut(&mut self.check);
-        (check.revision, check.states) = (check.revision.wrapping_add(1), 0);
+        self.document.revise();
+        Rc::make_mut(&mut self.check).outdate();
         self.is_typing = is_typing;
     }
 
@@ -264,8 +264,8 @@ impl State {
     fn configure(&mut self, settings: Settings) {
         self.settings = settings;
         if self.shared.is_none() {
-            self.saved.metadata.settings = Some(settings);
-            self.saved.save();
+            self.document.saved.metadata.settings = Some(settings);
+            self.document.saved.save();
         }
         self.revise(false);
     }
@@ -291,10 +291,10 @@ impl State {
             Action::Configure(settings) => self.configure(settings),
             Action::RunImported => self.run_imported(),
             Action::Retry => self.revise(false),
-            Action::Heard(revision, answer) if revision == self.check.revision => {
+            Action::Heard(revision, answer) if revision == self.document.revision() => {
                 self.hear(*answer);
             }
-            Action::Unrecorded(revision, problem) if revision == self.check.revision => {
+            Action::Unrecorded(revision, problem) if revision == self.document.revision() => {
                 self.fail(problem);
             }
             Action::Heard(..) | Action::Unrecorded(..) => {}
@@ -326,23 +326,25 @@ impl State {
         match command {
             Command::Run(action) => self.played.iter_mut().for_each(|it| it.apply(action.clone())),
             Command::Show(_) => {}
-            Command::Say(words) => (self.notice, self.offer) = (Some(words), None),
-            Command::Hush => (self.notice, self.offer) = (None, None),
-            Command::Backups(change) => self.saved.change_backups(&change),
-            Command::Refresh => self.saved.refresh(),
+            Command::Document(command) => {
+                if matches!(command, DocumentCommand::Say(_) | DocumentCommand::Hush) {
+                    self.offer = None;
+                }
+                self.document.obey(command);
+            }
         }
     }
 
     /// Applies an action, and checks the saved text again if another tab has edited it.
     fn update(&mut self, action: Action) {
-        let before = self.saved.text().clone();
+        let before = self.document.saved.text().clone();
         self.apply(action);
 
-        if *self.saved.text() != before {
-            let old = mem::replace(&mut self.draft, Draft::from_text(self.saved.text()));
+        if *self.document.saved.text() != before {
+            let old = mem::replace(&mut self.draft, Draft::from_text(self.document.saved.text()));
             if old != self.draft && self.shared.is_none() {
                 self.draft_owner = Owner::unique();
-                self.settings = self.saved.metadata.settings.unwrap_or_default();
+                self.settings = self.document.saved.metadata.settings.unwrap_or_default();
                 // The results hold the parsed assumptions, which the next change would write over
                 // another tab's.
                 if old.name != self.draft.name
@@ -356,9 +358,11 @@ impl State {
             }
         }
 
-        if let Some(words) = self.saved.notice.take() {
-            self.obey(Command::Say(words.into()));
+        // The offer belongs to the notice that a side effect of saving replaces.
+        if self.document.saved.notice.is_some() {
+            self.offer = None;
         }
+        self.document.settle();
     }
 }
 

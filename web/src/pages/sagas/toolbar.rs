@@ -32,7 +32,8 @@ use crate::{
 
 /// Renders the headline and the buttons.
 pub(super) fn view(state: &Store, dispatch: &Callback<Action>) -> Html {
-    let (is_starting, versions) = (state.front == Pane::Start, state.saved.versions.clone());
+    let (is_starting, versions) =
+        (state.front == Pane::Start, state.document.saved.versions.clone());
     let open = (state.shared.is_none() && !state.draft.is_blank()).then(|| state.draft.clone());
     let is_ready = state.check.current().is_some() && !state.check.is_searching();
     html! {
@@ -45,7 +46,7 @@ pub(super) fn view(state: &Store, dispatch: &Callback<Action>) -> Html {
                     <div role="status">{ answer(state) }</div>
                     <p>{ origin(state) }</p>
                 }
-                if state.shared.is_none() && let Some(failure) = files_menu::failure(&state.saved) {
+                if state.shared.is_none() && let Some(failure) = files_menu::failure(&state.document.saved) {
                     <p class="error" role="alert">{ failure }</p>
                 }
             </div>
@@ -106,7 +107,7 @@ fn copy_report(state: &Store, dispatch: &Callback<Action>) -> Callback<MouseEven
     Callback::from(move |_| {
         let Some(report) = headline::report(&state) else { return };
         let (text, file) = (report.clone(), format!("{}.md", state.title()));
-        let copied = Command::Say("Copied the report as Markdown.".into());
+        let copied = Command::say("Copied the report as Markdown.".into());
         let done = move |is_done| {
             if is_done { copied.clone() } else { files_menu::download(&file, &text) }
         };

@@ -85,7 +85,7 @@ pub(crate) struct Conflicts(Vec<(u16, PropertySet)>);
 
 /// Returns the pairs of facts about different processes that violate a property. A rule that
 /// compares processes and has none would be proved without ever being checked.
-#[expect(clippy::enum_glob_use, clippy::match_same_arms, reason = "every property is listed")]
+#[allow(clippy::enum_glob_use, clippy::match_same_arms, reason = "every property is listed")]
 const fn conflicts(id: PropertyId) -> &'static [u16] {
     use PropertyId::*;
     match id {

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use coordinator_engine::{analysis::narrate, fault::Nature, simulate::simulate};
+use coordinator_engine::{fault::Nature, simulate::simulate};
 use coordinator_explain::compare::FaultFate;
 use coordinator_protocols::num::bounded;
 use yew::Reducible;

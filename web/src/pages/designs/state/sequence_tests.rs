@@ -1,7 +1,10 @@
 use super::*;
-use crate::editor::saved::{
-    Memory,
-    sequences::{Editor, Step, assert_restorable},
+use crate::editor::{
+    document::DocumentCommand,
+    saved::{
+        Memory,
+        sequences::{Editor, Step, assert_restorable},
+    },
 };
 
 impl Editor for State {
@@ -16,13 +19,13 @@ impl Editor for State {
             Step::Type(text) => Action::Type(text),
             Step::Replace(text) => Action::Replace(text),
             Step::Adopt(text) => Action::Replace(text.into()),
-            Step::Refresh => Command::Refresh.into(),
+            Step::Refresh => Command::Document(DocumentCommand::Refresh).into(),
         };
         *self = Rc::unwrap_or_clone(Rc::new(self.clone()).reduce(action));
     }
 
     fn saved(&self) -> &SavedDocument {
-        &self.saved
+        &self.document.saved
     }
 }
 

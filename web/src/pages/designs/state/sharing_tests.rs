@@ -15,8 +15,8 @@ always "Never oversold": Shop.stock >= 0
 "#;
 
 fn checked(state: Rc<State>) -> Rc<State> {
-    let reply = design::answer(&state.text, || 0.0, |_| {});
-    let heard = Action::Heard(state.text.clone(), reply.into());
+    let reply = design::answer(state.document.text(), || 0.0, |_| {});
+    let heard = Action::Heard(state.document.revision(), reply.into());
     state.reduce(heard)
 }
 
@@ -38,6 +38,10 @@ fn a_link_gives_the_verdict_of_the_current_text_at_every_stage_of_its_check() {
             panic!("{url}")
         };
         let opened = checked(State::open(Memory::new(), &content, false).into());
-        assert_eq!((opened.linked.as_ref(), &opened.check), (Some(&sent.text), &expected.check));
+        assert_eq!(
+            (opened.document.text(), &opened.check),
+            (sent.document.text(), &expected.check)
+        );
+        assert!(opened.document.is_read_only());
     }
 }

@@ -27,7 +27,7 @@ fn shop() -> Rc<State> {
 }
 
 fn hear(state: Rc<State>, reply: Reply<request::Design>) -> Rc<State> {
-    let heard = Action::Heard(state.text.clone(), reply.into());
+    let heard = Action::Heard(state.document.revision(), reply.into());
     state.reduce(heard)
 }
 
@@ -41,7 +41,7 @@ fn replies(source: &str) -> Vec<Reply<request::Design>> {
 
 /// Delivers the final report, after `edit` has changed its JSON.
 fn finish(state: Rc<State>, edit: impl FnOnce(&mut Value)) -> Rc<State> {
-    let mut report = json!(check(&state.text).unwrap());
+    let mut report = json!(check(state.document.text()).unwrap());
     edit(&mut report);
     hear(state, Reply::Done(Json(Ok(serde_json::from_value(report).unwrap()))))
 }
@@ -66,12 +66,13 @@ fn with_diagnosis(state: Rc<State>, words: &str) -> Rc<State> {
 #[test]
 fn a_verdict_belongs_to_one_text() {
     let state = open(&Content::Saved);
-    let heard = Action::Heard(state.text.clone(), replies(&state.text).remove(0).into());
+    let heard =
+        Action::Heard(state.document.revision(), replies(state.document.text()).remove(0).into());
     let checked = state.reduce(heard.clone());
     assert!(checked.counterexample().is_some() && checked.share().is_ok());
 
-    let lasts = Action::Lasts(checked.text.clone());
-    let edit = Action::Type(format!("{}// Mine\n", checked.text));
+    let lasts = Action::Lasts(checked.document.revision());
+    let edit = Action::Type(format!("{}// Mine\n", checked.document.text()));
     let edited = checked.reduce(edit).reduce(heard).reduce(lasts);
     assert_eq!(edited.check, Check::Pending(Progress::default()));
     assert_eq!(edited.share().unwrap().1, SHARED_SOURCE);
@@ -80,7 +81,7 @@ fn a_verdict_belongs_to_one_text() {
 #[test]
 fn a_pass_is_final_only_after_the_search_for_caveats() {
     let state = open(&Content::Pattern("inbox".into()));
-    let [as_written, last] = <[_; 2]>::try_from(replies(&state.text)).unwrap();
+    let [as_written, last] = <[_; 2]>::try_from(replies(state.document.text())).unwrap();
     assert!(matches!(as_written, Reply::Partial(_)));
 
     let waiting = hear(state, as_written);
@@ -112,7 +113,7 @@ fn a_caveat_plays_a_weakened_design_and_leaves_the_text() {
     let headline = "Fail. “Never oversold” breaks if two runs of “buy” overlap.";
     assert_eq!(summary(&state), ("violation", headline.into()));
     assert!(state.weakened().is_some() && !state.has_other_run() && !state.passes());
-    assert_eq!([&*state.text, &**state.saved.text()], [SHOP; 2]);
+    assert_eq!([&**state.document.text(), &**state.document.saved.text()], [SHOP; 2]);
 
     let edited = state.reduce(Action::Type(format!("{SHOP}\n")));
     assert!(edited.current_run().is_none());
@@ -136,7 +137,7 @@ fn sharing_a_caveat_links_to_the_design_as_written() {
     let (url, _) = with_caveats(shop()).share().unwrap();
     let link = Link::parse(url.rsplit('/').next().unwrap()).unwrap();
     let opened = with_caveats(open(&Content::Run(link.clone().into())));
-    assert_eq!(&*opened.text, SHOP);
+    assert_eq!(&**opened.document.text(), SHOP);
     assert!(opened.weakened().is_some());
 
     let midway = with_caveats(open(&Content::Run(Link { cursor: Some(1), ..link }.into())));
@@ -153,7 +154,7 @@ fn hints_end_with_the_fix_and_follow_the_current_mistake() {
         assert_eq!(state.hints.shown, Some(hint));
     }
 
-    let edit = Action::Type(format!("{}\n", state.text));
+    let edit = Action::Type(format!("{}\n", state.document.text()));
     state = state.reduce(edit);
     assert_eq!(state.hints.shown, Some(diagnosis("Old")));
     state = with_diagnosis(state, "New");
@@ -167,7 +168,7 @@ fn hints_end_with_the_fix_and_follow_the_current_mistake() {
 #[test]
 fn an_edited_exercise_offers_its_diagnosis_first() {
     let state = open(&Content::Pattern("outbox-dual-write".into()));
-    let edit = Action::Type(format!("{}\n", state.text));
+    let edit = Action::Type(format!("{}\n", state.document.text()));
     let state = with_diagnosis(state.reduce(edit), "Cause");
     assert_eq!(state.next_hint(), Some(Hint::Diagnosis("Cause".into())));
 }

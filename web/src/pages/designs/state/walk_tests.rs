@@ -15,14 +15,15 @@ const PATTERNS: [&str; 2] = ["outbox-dual-write", "outbox"];
 
 fn action(state: &State, random: &mut Random) -> Option<Action> {
     Some(match random.below(14) {
-        0 => Action::Type(logged(random.edit(&state.text))),
+        0 => Action::Type(logged(random.edit(state.document.text()))),
         1 => Action::Replace(
             coordinator_design::pattern_source(logged(random.one(PATTERNS)))?.into(),
         ),
-        2..=4 if matches!(state.check, Check::Pending(_)) => {
-            Action::Heard(state.text.clone(), design::answer(&state.text, || 0.0, |_| {}).into())
-        }
-        5 => random.one([Action::Stop, Action::Retry, Action::Lasts(state.text.clone())]),
+        2..=4 if matches!(state.check, Check::Pending(_)) => Action::Heard(
+            state.document.revision(),
+            design::answer(state.document.text(), || 0.0, |_| {}).into(),
+        ),
+        5 => random.one([Action::Stop, Action::Retry, Action::Lasts(state.document.revision())]),
         6 => random.one([Action::NextHint, Action::HideHint]),
         7 => Action::Select(logged(
             random.one(Subject::all(state.report()?).map(Some).chain([None])),
@@ -47,7 +48,10 @@ fn any_sequence_of_controls_leaves_a_page_that_renders_and_reopens() {
             let Opened::Design(content) = lab::parse(url.trim_start_matches(LAB_PAGE)) else {
                 panic!("{url}")
             };
-            assert_eq!(State::open(Memory::new(), &content, false).text, state.text);
+            assert_eq!(
+                State::open(Memory::new(), &content, false).document.text(),
+                state.document.text()
+            );
         }
     });
 }

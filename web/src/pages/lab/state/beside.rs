@@ -15,11 +15,11 @@ impl State {
         let model = if let Some(stage) = self.open_stage() {
             Model { name: "the model answer", text: &stage.answer }
         } else {
-            let name = self.document.program.as_ref()?.name();
+            let name = self.parsed.program.as_ref()?.name();
             let template = TEMPLATES.iter().find(|template| template.name == name)?;
             Model { name: "the template", text: template.source }
         };
-        (*model.text != *self.document.text).then_some(model)
+        (*model.text != **self.document.text()).then_some(model)
     }
 
     /// Shows the model answer's run alongside the user's.

@@ -125,7 +125,7 @@ mod tests {
             let copied = opened.clone().reduce(Action::Adopt(0.0));
 
             for state in [opened, copied, after(own, []), after(other, [])] {
-                assert_eq!((&*state.document.text, state.setup()), (&*text, chosen()));
+                assert_eq!((&**state.document.text(), state.setup()), (&*text, chosen()));
                 assert_eq!(Requests::new(&state, None), Requests::new(&sent, None));
             }
         }

@@ -20,7 +20,7 @@ impl State {
             }
             _ => None,
         };
-        let mut state = Self { stage, storage: Some(storage), ..Self::new(Document::of(saved)) };
+        let mut state = Self { stage, storage: Some(storage), ..Self::new(Document::new(saved)) };
         state.restore_setup();
         state
     }
@@ -32,7 +32,7 @@ impl State {
         let stage = match loaded {
             Ok(stage) => stage,
             Err(why) => {
-                self.notice = Some(why.into());
+                self.document.notice = Some(why.into());
                 return self.leave_stage();
             }
         };
@@ -86,7 +86,7 @@ impl State {
 
     /// Returns the source that the starter code replaced, until the starter code is edited.
     pub(crate) fn text_before_stage(&self) -> Option<&Rc<str>> {
-        let is_new = self.open_stage().is_some_and(|stage| *stage.start == *self.document.text);
+        let is_new = self.open_stage().is_some_and(|stage| *stage.start == **self.document.text());
         if is_new { self.stage.as_ref()?.before.as_ref() } else { None }
     }
 

@@ -12,7 +12,7 @@ fn template(id: &str) -> &'static str {
 }
 
 fn page(text: &str) -> Rc<State> {
-    Rc::new(State::new(Document::new(Some(text), Versions::default())))
+    Rc::new(State::new(Document::new(SavedDocument::in_memory(Some(text), Versions::default()))))
 }
 
 fn typed(state: &Rc<State>, text: &str) -> Rc<State> {
@@ -46,7 +46,7 @@ fn a_text_with_errors_leaves_the_last_run() {
     let state = typed(&state, "lab 1");
     assert!(!state.is_followed() && state.acting_line().is_none());
     assert_eq!(name(&state), "Two-phase commit");
-    assert!(page("lab 1").document.program.is_none(), "nor is there any at first");
+    assert!(page("lab 1").parsed.program.is_none(), "nor is there any at first");
 }
 
 #[test]
@@ -84,7 +84,7 @@ fn what_a_check_asks_stays_when_it_shows_what_it_found() {
 fn a_smaller_counterexample_changes_neither_the_size_nor_the_run_of_the_next_check() {
     let state = page(template("2pc"));
     let asked = Requests::new(&state, None).check;
-    let pair = Draft::of_program(state.document.program.as_ref().unwrap(), 2);
+    let pair = Draft::of_program(state.parsed.program.as_ref().unwrap(), 2);
     let found = Link::new(pair.with(Trigger::Tick(1), CRASH).build().unwrap()).code();
 
     let shown = state.reduce(Action::ShowFound(found));
@@ -93,7 +93,7 @@ fn a_smaller_counterexample_changes_neither_the_size_nor_the_run_of_the_next_che
     assert_eq!((&requests.checked, &requests.check), (&asked, &asked));
 
     let edited = typed(&shown, template("2pc-pa"));
-    assert_eq!(edited.checked_run(), &first_run(edited.document.program.as_ref().unwrap()));
+    assert_eq!(edited.checked_run(), &first_run(edited.parsed.program.as_ref().unwrap()));
     assert_eq!(edited.reduce(Action::Resize(4)).checked_run().votes.len(), 4);
 }
 
@@ -124,19 +124,19 @@ fn a_link_carries_the_text_and_the_run() {
     let address = state.share().expect("it is short").0;
     let opened = lab::parse(address.split_once(".html").expect("it is a page").1);
     let other = page("lab 1 // Mine.").reduce(Action::Open(opened));
-    assert_eq!(&*other.document.text, template("3pc"));
+    assert_eq!(&**other.document.text(), template("3pc"));
     assert!(other.document.is_read_only());
     assert_eq!((&other.run.run, other.run.cursor), (&state.run.run, state.run.cursor));
     let typed = typed(&other, "");
-    assert_eq!(typed.document.text, other.document.text, "it can only be read");
+    assert_eq!(typed.document.text(), other.document.text(), "it can only be read");
     let back = other.reduce(Action::PutAway);
-    assert_eq!(&*back.document.text, "lab 1 // Mine.");
+    assert_eq!(&**back.document.text(), "lab 1 // Mine.");
 }
 
 #[test]
 fn the_votes_of_a_link_do_not_stay_in_the_readers_run() {
     let own = page(template("2pc"));
-    let mut draft = Draft::of_program(own.document.program.as_ref().unwrap(), 3);
+    let mut draft = Draft::of_program(own.parsed.program.as_ref().unwrap(), 3);
     draft.votes[0] = own.run.run.scenario().info().outcomes[1].outcome;
     let link = Opened::Run(Link::new(draft.build().unwrap()).into(), CheckSetup::default());
 
@@ -153,7 +153,7 @@ fn what_a_search_finds_is_shown_where_it_shows_it() {
     let state = page(&text);
     assert!(state.is_followed());
     let found =
-        Draft::of_program(state.document.program.as_ref().unwrap(), CheckSetup::default().size)
+        Draft::of_program(state.parsed.program.as_ref().unwrap(), CheckSetup::default().size)
             .with(Trigger::AfterSend { process: ProcessId(0), nth: 4 }, CRASH)
             .with(Trigger::Tick(60), Fault::Recover(ProcessId(0)));
     let found = Link::new(found.build().unwrap()).code();
@@ -163,7 +163,7 @@ fn what_a_search_finds_is_shown_where_it_shows_it() {
     assert_eq!(cursor, run.conclusion() + 1);
     assert!(cursor < run.end());
     let changed = typed(&state, template("2pc")).reduce(Action::ShowFound(found));
-    assert!(changed.notice.is_some() && changed.run.run.scenario().is_undisturbed());
+    assert!(changed.document.notice.is_some() && changed.run.run.scenario().is_undisturbed());
 }
 
 /// A stage that begins with one template and is passed by another.
@@ -188,11 +188,11 @@ fn a_stage_brings_its_text_once_and_the_own_one_stays_as_a_version() {
     let open = || Action::Open(Opened::Stage("one".into()));
     let begin = || Action::Begin("one".into(), Ok(stage("2pc-pa", "3pc", "two", true)), 1.0);
     let state = page(&mine).reduce(open()).reduce(begin());
-    assert_eq!(&*state.document.text, template("2pc-pa"));
+    assert_eq!(&**state.document.text(), template("2pc-pa"));
     assert!(!state.document.is_read_only() && state.is_followed());
-    assert_eq!(state.document.versions.all()[0].text, mine);
+    assert_eq!(state.document.saved.versions.all()[0].text, mine);
     let state = typed(&state, &mine).reduce(open()).reduce(begin());
-    assert_eq!(&*state.document.text, mine, "who comes back goes on");
+    assert_eq!(&**state.document.text(), mine, "who comes back goes on");
     assert_eq!(state.text_before_stage(), None, "it is there already");
     let late = state.clone().reduce(Action::Begin("two".into(), Err("offline".into()), 2.0));
     assert_eq!(late, state, "another stage is open by now");
@@ -208,7 +208,7 @@ fn one_can_go_on_with_the_text_that_a_stage_has_replaced() {
     let state = begun(&mine);
     assert_eq!(state.text_before_stage().map(|text| &**text), Some(&*mine));
     let state = state.reduce(Action::Resume(2.0));
-    assert_eq!(&*state.document.text, mine);
+    assert_eq!(&**state.document.text(), mine);
     assert!(state.is_followed() && state.open_stage().is_some());
     assert_eq!(begun(template("2pc")).text_before_stage(), None, "nobody has written that");
 }
@@ -221,7 +221,7 @@ fn one_goes_on_with_the_own_text_where_the_next_stage_begins_with_an_answer() {
         let state = page(template("2pc")).reduce(open).reduce(begin).reduce(Action::GoOn);
         let next = Action::Begin("two".into(), Ok(stage("3pc", "2pc", "three", true)), 2.0);
         let state = state.reduce(next);
-        assert_eq!(&*state.document.text, text);
+        assert_eq!(&**state.document.text(), text);
         assert_eq!(state.open_stage().map(|stage| &*stage.title), Some("1. One"));
     }
 }

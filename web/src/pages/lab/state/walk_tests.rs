@@ -26,7 +26,7 @@ fn found(state: &State) -> Option<String> {
 fn action(state: &State, random: &mut Random) -> Option<Action> {
     Some(match random.below(18) {
         0 => Action::Replace(random.one(TEMPLATES.iter()).source.into(), 0.0),
-        1 => Action::Type(random.edit(&state.document.text), 0.0),
+        1 => Action::Type(random.edit(state.document.text()), 0.0),
         2 | 3 => Action::Replay,
         4 => Action::Resize(random.one([1, 2, 3, 4])),
         5 | 6 => Action::Ask(random.search(state.checked_run(), &state.settings)),
@@ -53,12 +53,16 @@ fn any_sequence_of_controls_leaves_a_page_that_renders_and_reopens() {
 
             check_run(&state.run);
             drop(state_diagram::view(&AtCursor::new(&state.run.run, state.run.cursor), None));
-            drop((problems(&state.document, 0, &[]), control_name(&state), state.acting_line()));
+            drop((
+                problems(&state, &state.parsed.problems, &[]),
+                control_name(&state),
+                state.acting_line(),
+            ));
         }
 
         let state = state.reduce(Action::Replay);
         let opened = Rc::new(State::load(Memory::new())).reduce(own_link(&state));
-        assert_eq!(opened.document.text, state.document.text);
+        assert_eq!(opened.document.text(), state.document.text());
         assert_eq!(opened.setup().query(), state.setup().query());
         assert!(!state.is_followed() || opened.run.run.digest == state.run.run.digest);
     });

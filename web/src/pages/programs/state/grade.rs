@@ -19,11 +19,8 @@ impl State {
             return Ok(());
         }
 
-        if judged.value.passed()
-            && !is_answer
-            && let Some(document) = &mut self.document
-        {
-            document.pass(&judged.source);
+        if judged.value.passed() && !is_answer && self.own().is_some() {
+            self.document.update(|saved| saved.pass(&judged.source));
         }
 
         // The marks follow the failure, whose run the user may already be watching.
@@ -44,7 +41,7 @@ impl State {
     /// Returns whether `source` is the model answer and differs from the user's code.
     fn is_model_answer(&self, source: &Rc<str>) -> bool {
         let answer = self.task().zip(self.language()).map(|(task, it)| task.answer.get(it));
-        let own = self.document.as_ref().map(SavedDocument::text);
+        let own = self.own().map(SavedDocument::text);
         answer == Some(&**source) && own != Some(source)
     }
 
@@ -55,7 +52,13 @@ impl State {
         if is_closing && self.judged.as_ref().is_some_and(|it| self.is_model_answer(&it.source)) {
             self.judged = None;
         }
-        self.shows_answer = is_shown;
+        let answer = self.task().cloned().zip(self.language()).filter(|_| is_shown);
+        self.shows_answer = answer.is_some();
+        match answer {
+            Some((task, language)) => self.document.read(task.answer.get(language)),
+            None if is_closing => self.document.put_away(),
+            None => {}
+        }
         self.front = Part::Editor;
     }
 

@@ -49,7 +49,7 @@ impl Owners {
 impl State {
     /// Returns whether the program belongs to a task that no import has added to.
     fn is_own_task(&self) -> bool {
-        self.is_task() && self.document.as_ref().is_some_and(|it| it.imported().is_none())
+        self.is_task() && self.own().is_some_and(|it| it.imported().is_none())
     }
 
     /// Returns the owner under which another task's solution runs as a baseline, or `None` if it is
@@ -88,7 +88,7 @@ impl State {
     /// Updates the owners after an action. Any change of the text but an edit opens a new document.
     pub(super) fn update_owners(&mut self, before: &Self, is_typed: bool) {
         // A deletion that makes a backup may also make room for another program.
-        let backups = |state: &Self| state.document.as_ref().map(|it| it.versions.clone());
+        let backups = |state: &Self| state.own().map(|it| it.versions.clone());
         let is_edit = is_typed && !self.owners.is_pasting_over && backups(self) == backups(before);
         if !is_edit && self.source() != before.source() {
             self.owners.editor = Owner::unique();

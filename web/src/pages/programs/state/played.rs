@@ -125,7 +125,7 @@ impl State {
         self.front = Part::Run;
         self.play(source, link)?;
         if let Some((like, played)) = like.zip(self.played.as_ref()) {
-            self.notice = not_repeated(like, &played.state.run).map(Rc::from);
+            self.document.notice = not_repeated(like, &played.state.run).map(Rc::from);
         }
         Ok(())
     }
@@ -206,7 +206,7 @@ impl State {
 
     /// Explains why the runner cannot simulate an edited run now.
     fn refusal(&self) -> Option<&'static str> {
-        Some(match (&self.document, self.language()) {
+        Some(match (self.own(), self.language()) {
             (None, Some(_)) => {
                 "This recording does not cover that change. To play it, choose “Edit a copy”, which lets the code run."
             }

@@ -1,8 +1,5 @@
 //! Replaces the user's program with a template, a file, an earlier version or a link's source.
 
-use std::rc::Rc;
-
-use coordinator_input::unix_line_ends;
 use coordinator_learn::solution::Slot;
 
 use super::{Content, State};
@@ -10,14 +7,13 @@ use crate::editor::saved::{Imported, Location, Status};
 
 impl State {
     /// Replaces the program with the source of the link that was opened, if there are both.
-    pub(super) fn with_linked_source(mut self) -> Self {
-        let Some((slot, source)) = self.slot().zip(self.linked_source()) else { return self };
-        self.replace(&source);
-        if self.document.as_ref().is_some_and(|it| it.has_refused || it.is_too_large()) {
+    pub(super) fn with_linked_source(mut self, source: Option<&str>) -> Self {
+        let Some((slot, source)) = self.slot().zip(source) else { return self };
+        self.replace(source);
+        if self.own().is_some_and(|it| it.has_refused || it.is_too_large()) {
             // The user's program stays, and so it keeps its own setup.
             return Self {
                 document: self.document,
-                notice: self.notice,
                 ..Self::new(self.storage, &Content::Saved(slot))
             };
         }
@@ -35,7 +31,7 @@ impl State {
         {
             let words = "Browser storage is full, so your code was not replaced. To make room, \
                          delete earlier versions under Files.";
-            self.notice = Some(words.into());
+            self.document.notice = Some(words.into());
             return;
         }
         self.replace(source);
@@ -43,32 +39,38 @@ impl State {
 
     /// Replaces the source, and reports where the previous one is.
     pub(super) fn replace(&mut self, source: &str) {
-        let Some(document) = &mut self.document else { return };
-        if document.is_too_large() {
+        let Some(own) = self.own() else { return };
+        if own.is_too_large() {
             let words =
                 "Your code is too large to back up, so it was not replaced. Shorten it first.";
-            self.notice = Some(words.into());
+            self.document.notice = Some(words.into());
             return;
         }
 
-        self.notice = document.replace(&unix_line_ends(source), document.now()).then(|| {
-            Rc::from(if document.status == Status::Saved {
+        let now = own.now();
+        self.document.notice = None;
+        if self.document.replace(source, now) {
+            let words = if self.document.saved.status == Status::Saved {
                 "Your previous code is saved under Files, in “Earlier versions”."
             } else {
                 "Your previous code could not be backed up in this browser. It is under Files, in \
                  “Earlier versions”, until you leave this page."
-            })
-        });
+            };
+            self.document.notice.get_or_insert_with(|| words.into());
+        }
         self.show_answer(false);
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use std::rc::Rc;
+
     use coordinator_learn::solution::{Language, MAX_SOURCE};
     use yew::Reducible as _;
 
     use super::*;
+    use crate::editor::document::DocumentCommand;
     use crate::{
         editor::{
             frame::Command,
@@ -130,7 +132,7 @@ mod tests {
             let action = match step {
                 Step::Type(text) => Action::Type(text),
                 Step::Replace(text) => Action::Replace(text),
-                Step::Refresh => Command::Refresh.into(),
+                Step::Refresh => Command::Document(DocumentCommand::Refresh).into(),
                 Step::Adopt(text) => {
                     let shared = Shared::Source(Language::Python, text.into());
                     let copy = Content::Copy(Language::Python, shared, CheckSetup::default());
@@ -142,7 +144,7 @@ mod tests {
         }
 
         fn saved(&self) -> &SavedDocument {
-            self.document.as_ref().unwrap()
+            self.own().unwrap()
         }
     }
 

@@ -4,7 +4,10 @@ use coordinator_engine::scenario::{Draft, Link};
 use coordinator_learn::solution::MAX_SOURCE;
 
 use super::{played::not_repeated, *};
-use crate::{editor::saved::Memory, run::model::run::Run};
+use crate::{
+    editor::{document::DocumentCommand, saved::Memory},
+    run::model::run::Run,
+};
 
 const CONTENT: Content = Content::Saved(Slot { task: None, language: Language::Python });
 
@@ -25,18 +28,24 @@ fn the_goal_is_reset_only_when_the_family_changes() {
 #[test]
 fn previous_code_is_called_saved_only_if_it_is() {
     let storage = Memory::new();
-    let notice =
-        |source: &str| after(storage, [Action::Replace(source.into())]).notice.clone().unwrap();
+    let notice = |source: &str| {
+        after(storage, [Action::Replace(source.into())]).document.notice.clone().unwrap()
+    };
     after(storage, [Action::Type("a".into())]);
     assert!(notice("b").starts_with("Your previous code is saved"));
     storage.quota.set(Some(0));
     let refused = after(storage, [Action::Replace("c".into())]);
-    assert!(refused.is_current("b") && refused.notice.is_none());
+    assert!(refused.is_current("b") && refused.document.notice.is_none());
 
     storage.values.borrow_mut().clear();
     let blocked = after(storage, [Action::Type("d".into()), Action::Replace("e".into())]);
     assert!(
-        blocked.notice.as_ref().unwrap().starts_with("Your previous code could not be backed up")
+        blocked
+            .document
+            .notice
+            .as_ref()
+            .unwrap()
+            .starts_with("Your previous code could not be backed up")
     );
 }
 
@@ -46,7 +55,7 @@ fn oversized_code_is_not_replaced_even_if_the_stored_data_is_unreadable() {
     storage.write("coordinator-program-python", Some("{"));
     let state = after(storage, [Action::Type(code.clone()), Action::Replace("starter".into())]);
     assert!(state.is_current(&code));
-    assert!(state.notice.as_ref().unwrap().starts_with("Your code is too large"));
+    assert!(state.document.notice.as_ref().unwrap().starts_with("Your code is too large"));
 }
 
 #[test]
@@ -55,8 +64,8 @@ fn a_conflict_is_reported_once() {
     let stale = after(storage, []);
     after(storage, [Action::Type("other".into())]);
     let told = stale.reduce(Action::Type("mine".into()));
-    assert!(told.notice.as_ref().unwrap().contains("another tab"));
-    assert_eq!(told.reduce(Command::Hush.into()).notice, None);
+    assert!(told.document.notice.as_ref().unwrap().contains("another tab"));
+    assert_eq!(told.reduce(Command::Document(DocumentCommand::Hush).into()).document.notice, None);
 }
 
 #[test]
@@ -67,7 +76,7 @@ fn only_an_edit_keeps_the_owner_of_a_program() {
     assert_eq!(owner_after(Action::Type("edited".into())), first.owner());
     assert_ne!(owner_after(Action::Replace("other".into())), first.owner());
     // Storage now holds the other text, as if another tab had copied a link.
-    assert_ne!(owner_after(Command::Refresh.into()), first.owner());
+    assert_ne!(owner_after(Command::Document(DocumentCommand::Refresh).into()), first.owner());
     assert_ne!(after(storage, []).owner(), after(storage, []).owner());
 }
 

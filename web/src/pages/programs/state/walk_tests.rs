@@ -3,7 +3,7 @@
 
 use super::*;
 use crate::{
-    editor::saved::Memory,
+    editor::{document::DocumentCommand, saved::Memory},
     pages::programs::{broken_rule, check::pending, inspector},
     routes::{
         LAB_PAGE,
@@ -33,7 +33,7 @@ fn action(state: &State, recording: &str, random: &mut Random) -> Option<Action>
             Action::ToggleCause,
             Action::ShowTab(Tab::Run),
             Action::ShowTab(Tab::Rules),
-            Command::Refresh.into(),
+            Command::Document(DocumentCommand::Refresh).into(),
         ]),
         _ => Command::Run(random.player_action(&state.played.as_ref()?.state)).into(),
     })

@@ -8,7 +8,7 @@ use coordinator_workflow::StateId;
 
 use super::{Detail, Pane};
 use crate::{
-    editor::{frame::Command, python::Python, saved::Draft},
+    editor::{document::Revision, frame::Command, python::Python, saved::Draft},
     pages::sagas::check::Problem,
     routes::saga::Content,
 };
@@ -51,9 +51,9 @@ pub(in super::super) enum Action {
     /// Checks the same input again.
     Retry,
     /// Takes the worker's reply about a revision.
-    Heard(u32, Box<Reply<request::Saga>>),
+    Heard(Revision, Box<Reply<request::Saga>>),
     /// Takes the reason why the code of a revision could not be recorded.
-    Unrecorded(u32, Problem),
+    Unrecorded(Revision, Problem),
     Python(Python),
     SelectMachine(usize),
     SelectFinding(usize),

@@ -29,12 +29,12 @@ impl State {
         if let Some(other) = other {
             let front = self.front;
             if !self.draft.assumptions.is_empty() {
-                self.saved.keep(Cause::Edit);
+                self.document.saved.keep(Cause::Edit);
             }
             self.switch_settings(source);
-            self.saved.edit(source, self.saved.now());
+            self.document.saved.edit(source, self.document.saved.now());
             self.draft = Draft { source: source.into(), ..other };
-            self.saved.set(self.draft.to_text());
+            self.document.saved.set(self.draft.to_text());
             self.restart();
             self.front = front;
         } else {
@@ -47,17 +47,19 @@ impl State {
     pub(super) fn switch_settings(&mut self, source: &str) {
         let own = self.previous.as_ref().filter(|(previous, _)| previous.trim() == source.trim());
         let next = own.map_or_else(Settings::default, |(_, settings)| *settings);
-        let present = self.saved.metadata.settings.replace(next).unwrap_or_default();
+        let present = self.document.saved.metadata.settings.replace(next).unwrap_or_default();
         if !is_cleared(&self.draft.source) {
             self.previous = Some((self.draft.source.clone(), present));
         }
     }
 
     fn set_source(&mut self, name: Rc<str>, source: &str) {
-        self.saved.edit(source, self.saved.now());
+        self.document.saved.edit(source, self.document.saved.now());
         if name != self.draft.name {
-            self.saved
-                .set(Draft { name: name.clone(), ..Draft::from_text(self.saved.text()) }.to_text());
+            self.document.saved.set(
+                Draft { name: name.clone(), ..Draft::from_text(self.document.saved.text()) }
+                    .to_text(),
+            );
         }
         (self.draft.name, self.draft.source) = (name, source.into());
         self.offer.take_if(|it| matches!(it, Offer::UndoFix(_)));
@@ -66,8 +68,8 @@ impl State {
     /// Applies the fix of a finding, unless the result that offers it is out of date.
     pub(super) fn apply_fix(&mut self, finding: usize) {
         // Another tab may have changed the source.
-        self.saved.refresh();
-        let before = Draft::from_text(self.saved.text());
+        self.document.saved.refresh();
+        let before = Draft::from_text(self.document.saved.text());
         if self.shared.is_some() || before != self.draft {
             return;
         }
@@ -76,17 +78,17 @@ impl State {
         let Some(source) = fix.apply(&before.source) else { return };
 
         let run = machine.findings().nth(finding).map(|finding| finding.run.clone());
-        self.saved.keep(Cause::Fix);
+        self.document.saved.keep(Cause::Fix);
         self.set_source(before.name_after(&source), &source);
         self.revise(false);
-        let revision = self.check.revision;
+        let revision = self.document.revision();
         self.repair =
             self.workflow().zip(run).map(|(workflow, run)| Repair { revision, workflow, run });
 
         self.refocus();
         let remaining = fix.remaining.map(|it| format!(" Left for you to do: {it}."));
         let words = format!("Applied: {}.{}", fix.title, remaining.unwrap_or_default());
-        self.notice = Some(words.replace('`', "").into());
+        self.document.notice = Some(words.replace('`', "").into());
         (self.offer, self.followed) = (Some(Offer::UndoFix(before)), None);
     }
 
@@ -97,7 +99,7 @@ impl State {
             self.set_source(before.name, &before.source);
             self.revise(false);
             self.refocus();
-            (self.notice, self.followed) = (None, None);
+            (self.document.notice, self.followed) = (None, None);
         }
     }
 
@@ -107,7 +109,7 @@ impl State {
             && let Some(text) = change(Rc::make_mut(&mut self.check))
         {
             self.draft.assumptions = text.into();
-            self.saved.set(self.draft.to_text());
+            self.document.saved.set(self.draft.to_text());
             self.revise(false);
         }
     }

@@ -24,7 +24,7 @@ impl State {
                     return self.replace(&Draft::of_template(template));
                 }
                 self.restart();
-                self.notice = Some(
+                self.document.notice = Some(
                     format!("There is no example called “{id}”. Choose one from the Files menu.")
                         .into(),
                 );
@@ -42,7 +42,8 @@ impl State {
         match attachment.as_deref().map(Attachment::decode) {
             Some(Ok(decoded)) => settings = decoded.settings(),
             Some(Err(why)) => {
-                (self.notice, attachment) = (Some(labels::sentence(&why.message).into()), None);
+                (self.document.notice, attachment) =
+                    (Some(labels::sentence(&why.message).into()), None);
             }
             None => {}
         }
@@ -50,6 +51,7 @@ impl State {
         self.played = Some(Played::of_link(&link));
         self.settings = covering(settings, &link.scenario);
         self.front = if link.cursor.is_some() { Pane::Run } else { Pane::Findings };
+        self.document.read(&link.code());
         self.shared = Some(Shared { link, attachment });
     }
 
@@ -62,24 +64,24 @@ impl State {
     /// definition of the user's, a notice offers to undo that. `is_trusted` says that its source
     /// does not come from storage.
     fn replace_with(&mut self, draft: &Draft, is_trusted: bool) {
-        let settings = self.saved.metadata.settings;
+        let settings = self.document.saved.metadata.settings;
         if draft.source.trim() != self.draft.source.trim() {
             self.switch_settings(&draft.source);
         }
-        let has_backup = self.saved.replace(&draft.to_text(), self.saved.now());
-        if self.saved.has_refused {
-            self.saved.metadata.settings = settings;
+        let has_backup = self.document.saved.replace(&draft.to_text(), self.document.saved.now());
+        if self.document.saved.has_refused {
+            self.document.saved.metadata.settings = settings;
         }
 
         // Replacing a draft with itself is no edit, so another tab's text may have been adopted
         // instead.
-        let previous = mem::replace(&mut self.draft, Draft::from_text(self.saved.text()));
+        let previous = mem::replace(&mut self.draft, Draft::from_text(self.document.saved.text()));
         let is_other = previous.name != draft.name || previous.source != draft.source;
 
         if is_trusted && self.draft.source == draft.source {
-            self.saved.set_imported(Imported::Free);
+            self.document.saved.set_imported(Imported::Free);
         } else if self.draft.source != previous.source {
-            self.saved.set_imported(Imported::Held);
+            self.document.saved.set_imported(Imported::Held);
         }
 
         self.opened = self.opened.wrapping_add(1);
@@ -90,7 +92,7 @@ impl State {
         if is_other && has_backup {
             let name = &previous.name;
             let words = format!("Replaced {name}. Its text is under Files, Earlier versions.");
-            (self.notice, self.offer) = (Some(words.into()), Some(Offer::Undo(previous)));
+            (self.document.notice, self.offer) = (Some(words.into()), Some(Offer::Undo(previous)));
         }
     }
 
@@ -106,7 +108,8 @@ impl State {
 
     /// Returns the open draft or else the latest backup, if it has the source of `draft`.
     pub(super) fn with_same_source(&self, draft: &Draft) -> Option<Draft> {
-        let earlier = self.saved.versions.all().iter().map(|it| Draft::from_text(&it.text));
+        let earlier =
+            self.document.saved.versions.all().iter().map(|it| Draft::from_text(&it.text));
         iter::once(self.draft.clone())
             .chain(earlier)
             .find(|it| it.source.trim() == draft.source.trim())
@@ -130,19 +133,22 @@ impl State {
         let assumptions = assumptions.unwrap_or_default();
         self.replace_with(&Draft { assumptions, ..draft }, is_trusted);
         self.detail = detail;
-        if let Some(text) = reusable.filter(|_| !self.saved.has_refused) {
-            let replaced = self.notice.as_deref().unwrap_or_default();
+        if let Some(text) = reusable.filter(|_| !self.document.saved.has_refused) {
+            let replaced = self.document.notice.as_deref().unwrap_or_default();
             let words = format!("{replaced} If this is the same saga, you can use its answers.");
-            (self.notice, self.offer) = (Some(words.trim_start().into()), Some(Offer::Reuse(text)));
+            (self.document.notice, self.offer) =
+                (Some(words.trim_start().into()), Some(Offer::Reuse(text)));
         }
     }
 
     /// Discards the results, because another saga has been opened.
     pub(super) fn restart(&mut self) {
         (self.check, self.settings) =
-            (self.check.next().into(), self.saved.metadata.settings.unwrap_or_default());
+            (Rc::default(), self.document.saved.metadata.settings.unwrap_or_default());
         (self.shared, self.played, self.unplayable, self.followed) = (None, None, None, None);
-        (self.notice, self.offer, self.followed_row) = (None, None, None);
+        (self.document.notice, self.offer, self.followed_row) = (None, None, None);
+        self.document.put_away();
+        self.document.revise();
         (self.is_typing, self.detail, self.draft_owner) = (false, None, Owner::unique());
         self.front = if self.draft.is_blank() { Pane::Start } else { Pane::Findings };
     }
@@ -151,6 +157,7 @@ impl State {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::editor::document::DocumentCommand;
     use crate::{
         editor::{
             frame::Command,
@@ -174,7 +181,7 @@ mod tests {
 
         let backup = Backup::parse(&export(from.values())).unwrap();
         assert!(to.write_all(&backup.merge(&to.values(), 0.0).unwrap().entries));
-        state.update(Command::Refresh.into());
+        state.update(Command::Document(DocumentCommand::Refresh).into());
         assert_eq!(state.draft, theirs);
         for action in [Action::Retry, Action::ResetAssumptions, Action::Type("import os".into())] {
             state.update(action);
@@ -239,7 +246,7 @@ mod tests {
             for action in actions.clone() {
                 state.update(action);
             }
-            idle.update(Command::Refresh.into());
+            idle.update(Command::Document(DocumentCommand::Refresh).into());
 
             for tab in [state, idle, State::load(storage)] {
                 let expected = (Draft::new(name, SECOND), Settings::default());
@@ -272,7 +279,7 @@ mod tests {
         for text in ["v", "ve", "v"] {
             state.update(Action::Type(text.into()));
         }
-        let mut versions = state.saved.versions.all().iter();
+        let mut versions = state.document.saved.versions.all().iter();
         assert!(versions.any(|it| &*Draft::from_text(&it.text).assumptions == "version: 1"));
     }
 
@@ -304,12 +311,12 @@ mod tests {
                 Step::Type(text) => Action::Type(text.as_str().into()),
                 Step::Replace(text) => Action::Replace(Draft::from_text(&text)),
                 Step::Adopt(text) => Action::Paste(text.as_str().into()),
-                Step::Refresh => Command::Refresh.into(),
+                Step::Refresh => Command::Document(DocumentCommand::Refresh).into(),
             });
         }
 
         fn saved(&self) -> &SavedDocument {
-            &self.saved
+            &self.document.saved
         }
     }
 

@@ -12,16 +12,16 @@ use crate::{
 impl State {
     /// Returns whether the code must not run until the user chooses to.
     pub(in super::super) fn is_held(&self) -> bool {
-        self.saved.imported() == Some(Imported::Held)
+        self.document.saved.imported() == Some(Imported::Held)
     }
 
     /// Returns the owner of the open draft's code.
     pub(in super::super) fn owner(&self) -> Owner {
-        if self.saved.imported().is_some() { self.draft_owner } else { Owner::SAGAS }
+        if self.document.saved.imported().is_some() { self.draft_owner } else { Owner::SAGAS }
     }
 
     pub(super) fn run_imported(&mut self) {
-        self.saved.set_imported(Imported::Free);
+        self.document.saved.set_imported(Imported::Free);
         self.revise(false);
         self.refocus();
     }

@@ -54,7 +54,7 @@ impl State {
     /// Shows the first that exists of: the repaired run, a harmful row, the finding that was
     /// selected before, the first card unless a question precedes it, and the run without failures.
     pub(super) fn show_machine(&mut self) {
-        let repair = self.repair.as_ref().filter(|it| it.revision == self.check.revision);
+        let repair = self.repair.as_ref().filter(|it| it.revision == self.document.revision());
         let repaired = repair.and_then(|it| it.replay(self.check.current()?.workflow.as_ref()?));
         Rc::make_mut(&mut self.check).repaired = repaired;
         if self.check.repaired.is_some() {

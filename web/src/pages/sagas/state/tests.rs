@@ -7,7 +7,10 @@ use coordinator_worker::JobQueue;
 
 use super::*;
 use crate::{
-    editor::saved::Memory,
+    editor::{
+        document::{DocumentCommand, Revision},
+        saved::Memory,
+    },
     pages::sagas::{
         check::Problem,
         headline::{self, Tone},
@@ -42,7 +45,7 @@ fn without_outage(compensations: u8) -> Settings {
 fn answer(state: &mut State) {
     for reply in JobQueue::replies(request::Saga { input: state.input(), settings: state.settings })
     {
-        state.update(Action::Heard(state.check.revision, Box::new(reply)));
+        state.update(Action::Heard(state.document.revision(), Box::new(reply)));
     }
 }
 
@@ -92,9 +95,9 @@ fn the_settings_survive_a_reload_and_another_tab_checks_the_new_source() {
     assert_eq!(idle.front, Pane::Start);
     assert_eq!(verdict(&with_defects(storage)), Verdict::Defects);
     assert_eq!(State::load(storage).settings, without_outage(2));
-    idle.update(Command::Refresh.into());
+    idle.update(Command::Document(DocumentCommand::Refresh).into());
     assert_eq!((&*idle.draft.source, idle.front), (FRAGILE, Pane::Findings));
-    assert!(idle.check.revision > 0);
+    assert_ne!(idle.document.revision(), Revision::default());
 }
 
 #[test]
@@ -104,7 +107,7 @@ fn an_edited_example_loses_its_name_but_a_file_keeps_it() {
     for (source, name) in [("", "saga.yaml"), (OPEN, "saga.json")] {
         state.update(Action::Type(source.into()));
         assert_eq!((&*state.draft.name, state.front), (name, Pane::Findings));
-        assert_eq!(Draft::from_text(state.saved.text()), state.draft);
+        assert_eq!(Draft::from_text(state.document.saved.text()), state.draft);
     }
     state.update(Action::Replace(Draft::new(TEMPLATES[1].file_name, FRAGILE)));
     state.update(Action::Type(OPEN.into()));
@@ -119,7 +122,7 @@ fn a_fix_can_be_undone_and_applies_only_to_its_own_source() {
     let mut edited = state.clone();
     perform(&mut state, Action::ApplyFix(0));
     assert_eq!(verdict(&state), Verdict::Passed);
-    assert_eq!(Draft::from_text(&state.saved.versions.all()[0].text), edited.draft);
+    assert_eq!(Draft::from_text(&state.document.saved.versions.all()[0].text), edited.draft);
     let mut typed = state.clone();
     state.update(Action::UndoFix);
     assert_eq!(&*state.draft.source, source);
@@ -212,7 +215,7 @@ fn a_link_under_an_open_question_is_never_a_plain_pass() {
         perform(&mut state, Action::Configure(calm));
         assert_eq!(headline::of(&state).0, Tone::Open, "{url}");
     }
-    assert!(received(&url[..url.len() - 20]).notice.unwrap().contains("damaged"));
+    assert!(received(&url[..url.len() - 20]).document.notice.unwrap().contains("damaged"));
 }
 
 #[test]
@@ -234,7 +237,7 @@ fn results_are_discarded_when_another_tab_changes_the_file_or_its_assumptions() 
         let draft = Draft::new(name.unwrap_or(&idle.draft.name), FRAGILE);
         let draft = Draft { assumptions: assumptions.into(), ..draft };
         State::load(storage).update(Action::Replace(draft.clone()));
-        idle.update(Command::Refresh.into());
+        idle.update(Command::Document(DocumentCommand::Refresh).into());
         assert!(idle.check.machine().is_none() && idle.played.is_none());
         assert_eq!(idle.draft, draft);
     }
@@ -292,11 +295,11 @@ fn replacing_a_definition_of_the_user_can_be_undone() {
     let mut state = State::load(Memory::new());
     let mine = Draft::new("mine.yaml", FRAGILE);
     state.update(Action::Replace(mine.clone()));
-    assert_eq!(state.notice, None);
+    assert_eq!(state.document.notice, None);
     state.update(Action::Replace(Draft::unnamed("a\nb")));
-    assert!(state.notice.as_ref().unwrap().starts_with("Replaced mine.yaml."));
+    assert!(state.document.notice.as_ref().unwrap().starts_with("Replaced mine.yaml."));
     assert_eq!(state.offer, Some(Offer::Undo(mine)));
-    state.update(Command::Say("Saved.".into()).into());
+    state.update(Command::say("Saved.".into()).into());
     assert_eq!(state.offer, None);
 }
 
@@ -310,7 +313,7 @@ fn a_file_with_the_same_name_is_offered_the_assumptions_of_the_one_before() {
     state.update(open("{}", Some("version: 1".into())));
     assert_eq!(state.offer, None);
     state.update(open("{ }", None));
-    assert!(state.notice.as_ref().unwrap().ends_with("you can use its answers."));
+    assert!(state.document.notice.as_ref().unwrap().ends_with("you can use its answers."));
     let offer = Some(Offer::Reuse("version: 1".into()));
     assert_eq!((&*state.draft.assumptions, &state.offer), ("", &offer));
     state.update(Action::OpenFiles { definition: None, assumptions: Some("version: 1".into()) });
@@ -321,10 +324,11 @@ fn a_file_with_the_same_name_is_offered_the_assumptions_of_the_one_before() {
 fn code_that_cannot_be_recorded_has_no_earlier_verdict() {
     let mut state = opened(TEMPLATES[0].source);
     assert_eq!(headline::of(&state).0, Tone::Passed);
+    let earlier = state.document.revision();
     state.update(Action::Type("def checkout(): pass".into()));
     assert_eq!((&*state.draft.name, state.language()), ("main.py", Some(Language::Python)));
-    let (revision, problem) = (state.check.revision, Problem::Worker("stopped".into()));
-    state.update(Action::Unrecorded(revision - 1, problem.clone()));
+    let (revision, problem) = (state.document.revision(), Problem::Worker("stopped".into()));
+    state.update(Action::Unrecorded(earlier, problem.clone()));
     assert_eq!(headline::of(&state).0, Tone::Pending);
     state.update(Action::Unrecorded(revision, problem));
     assert_eq!(headline::of(&state).0, Tone::Failed);

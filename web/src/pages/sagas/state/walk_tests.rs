@@ -78,7 +78,7 @@ fn any_sequence_of_controls_leaves_a_page_that_renders_and_reopens() {
         let (mut revision, mut pending) = (None, VecDeque::new());
 
         for _ in 0..30 {
-            if revision.replace(state.check.revision) != Some(state.check.revision) {
+            if revision.replace(state.document.revision()) != Some(state.document.revision()) {
                 pending = JobQueue::replies(request::Saga {
                     input: state.input(),
                     settings: state.settings,
@@ -86,7 +86,7 @@ fn any_sequence_of_controls_leaves_a_page_that_renders_and_reopens() {
                 .into();
             }
             let reply = if random.below(4) > 0 { pending.pop_front() } else { None };
-            let heard = reply.map(|reply| Action::Heard(state.check.revision, reply.into()));
+            let heard = reply.map(|reply| Action::Heard(state.document.revision(), reply.into()));
             let Some(action) = heard.or_else(|| action(&state, random)) else { continue };
             state.update(logged(action));
 

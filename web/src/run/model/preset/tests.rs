@@ -9,7 +9,11 @@ use coordinator_engine::{
     scenario::{Draft, Fault, LIBRARY, Link, Scenario, Trigger, entry},
     simulate::simulate,
 };
-use coordinator_explain::{job::JobBuilder, report::{CellReport, SearchResult}, story::Ending};
+use coordinator_explain::{
+    job::JobBuilder,
+    report::{CellReport, SearchResult},
+    story::Ending,
+};
 use coordinator_protocols::protocol::{ProcessId, ProtocolFamily, WorkOutcome};
 use coordinator_worker::messages::{self, Checked, Figures};
 
@@ -271,4 +275,3 @@ fn a_saga_that_needs_a_repair_gets_a_stalled_run_instead_of_a_pass() {
     let offered = Link::parse(&answer.link.unwrap()).unwrap().scenario;
     assert_eq!(Ending::of_run(&simulate(&offered)), Ending::Undecided);
 }
-

@@ -14,7 +14,8 @@ fn checks() -> Vec<(Scenario, SearchSettings)> {
 
     for id in ["2pc", "2pc-pa", "2pc-pc", "xa", "3pc", "3pc-simple", "3pc-quorum"] {
         let Some((protocol, variant)) = ProtocolId::variant(id) else { continue };
-        let draft = Draft { options: protocol.info().options_of(variant), ..Draft::new(protocol, 2) };
+        let draft =
+            Draft { options: protocol.info().options_of(variant), ..Draft::new(protocol, 2) };
         for settings in ["crashes=2", "crashes=0&cuts=1", "crashes=0&cuts=1&goal=violated"] {
             checks.push((draft.clone().build().unwrap(), SearchSettings::parse(settings).unwrap()));
         }
@@ -28,14 +29,21 @@ fn the_worker_and_the_command_line_find_the_same_counterexample() {
     let mut failures = [0, 0];
     for (run, settings) in checks() {
         let is_full = settings.scope == Scope::Full;
-        let builder =
-            if is_full { Job::check(run.clone()) } else { JobBuilder::from(settings.clone().of(run.clone())) };
+        let builder = if is_full {
+            Job::check(run.clone())
+        } else {
+            JobBuilder::from(settings.clone().of(run.clone()))
+        };
         let mut job = builder.start().unwrap();
         let terminal = job.finish();
         let page = checked(Link::new(run.clone()).code(), supported(settings));
 
         let about = &terminal.check.search.covered;
-        assert_eq!(page.verdict, terminal.verdict(job.query(), false).map(Verdict::from), "{about}");
+        assert_eq!(
+            page.verdict,
+            terminal.verdict(job.query(), false).map(Verdict::from),
+            "{about}"
+        );
         assert_eq!(page.report.link, terminal.check.search.link, "{about}");
         failures[usize::from(is_full)] += usize::from(page.report.link.is_some());
 

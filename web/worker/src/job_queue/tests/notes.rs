@@ -37,7 +37,7 @@ fn a_blind_spot_is_the_headline_of_a_search_that_found_nothing() {
 
     let checked = checked(Link::new(run.expect("it is valid")).code(), settings);
     assert_eq!(checked.report.result, SearchResult::None);
-    let caveat = checked.deciding_caveat().expect("it has a blind spot");
+    let caveat = checked.deciding_caveat.as_ref().expect("it has a blind spot");
     assert_eq!(checked.headline(), format!("Inconclusive. {}", caveat.sentence));
 }
 

@@ -52,8 +52,8 @@ fn a_reload_opens_the_document_of_its_own_tab() {
     for tab in [first, second] {
         let reloaded = new_tab(storage, &tab.own_address().unwrap());
         assert_eq!(
-            (&reloaded.document.text, reloaded.own_address()),
-            (&tab.document.text, tab.own_address())
+            (reloaded.document.text(), reloaded.own_address()),
+            (tab.document.text(), tab.own_address())
         );
     }
 }
@@ -67,7 +67,7 @@ fn a_link_stays_open_if_there_is_no_room_for_a_copy() {
     visit(&mut tab, "#/lab/3pc");
     act(&mut tab, Action::Adopt(0.0));
     assert!(tab.document.is_read_only() && tab.document.saved.has_refused);
-    assert_eq!(tab.document.own.as_deref(), Some("mine"));
+    assert_eq!(&**tab.document.saved.text(), "mine");
 }
 
 /// Imports a backup whose protocol is `text`. Returns the text that the user had.
@@ -121,10 +121,10 @@ fn each_replaced_document_can_be_restored_after_any_sequence() {
         assert!(replaced.len() > 3, "seed {seed}");
         let mut tab = new_tab(storage, "#/lab/own");
         for text in replaced {
-            let versions = tab.document.versions.clone();
+            let versions = tab.document.saved.versions.clone();
             assert!(versions.all().iter().any(|it| it.text == *text), "seed {seed}: {text}");
             act(&mut tab, Action::Replace(text.clone(), 0.0));
-            assert_eq!(tab.document.text, text);
+            assert_eq!(*tab.document.text(), text);
         }
     }
 }
