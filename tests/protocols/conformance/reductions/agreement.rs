@@ -126,7 +126,11 @@ fn an_unbounded_search_passes_no_mistake_that_violates_safety() {
         if query.check().is_ok() {
             let limits = Limits { states: 400_000, ..Limits::default() };
             let result = result(&query.with_limits(limits), Method::Automatic);
-            assert!([mistake.breaks.code(), "inconclusive"].contains(&result), "{}: {result}", mistake.id);
+            assert!(
+                [mistake.breaks.code(), "inconclusive"].contains(&result),
+                "{}: {result}",
+                mistake.id
+            );
             found += usize::from(result == mistake.breaks.code());
         }
     }
