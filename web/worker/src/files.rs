@@ -1,11 +1,11 @@
 //! The requests of the [file worker](crate::messages::WorkerKind::File), which need no queue.
 
-use coordinator_engine::simulate::simulate;
+use coordinator_engine::{scenario::Link, simulate::simulate};
 use coordinator_explain::export::Format;
 
 use crate::{
     design, input,
-    job_queue::{at_once, parse_scenario},
+    job_queue::at_once,
     messages::{
         AnyReply,
         request::{self, FileRequest},
@@ -28,7 +28,8 @@ pub(crate) fn answer(
 }
 
 fn write(request::Write { link, format }: request::Write) -> Result<String, String> {
-    let scenario = parse_scenario(&link)?;
+    // A file has the command line's names, so its scenario is not addressed to the page.
+    let scenario = Link::parse(&link).map_err(|error| error.to_string())?.scenario;
     let format =
         Format::named(&format).ok_or_else(|| format!("unknown export format `{format}`"))?;
     Ok(format.write(&simulate(&scenario)))
