@@ -6,8 +6,7 @@ use coordinator_input::unix_line_ends;
 
 use super::saved::{BackupChange, SavedDocument};
 
-/// The document of a view. A reducer that changes [`Self::saved`] directly ends with
-/// [`Self::settle`].
+/// The document of a view, whose reducer ends with [`Self::settle`].
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Document {
     /// The user's own text and its backups.
@@ -63,24 +62,30 @@ impl Document {
 
     /// Starts a revision even if the text is the same, because its check must be repeated.
     pub(crate) fn revise(&mut self) {
-        self.settle();
+        self.follow_saved();
         self.revision.0 = self.revision.0.wrapping_add(1);
     }
 
-    /// Shows the saved text unless another is open, and any side effect of saving as the notice.
+    /// Ends an action. Any side effect of saving becomes the notice, since it matters more than the
+    /// action's own.
     pub(crate) fn settle(&mut self) {
         if let Some(words) = self.saved.notice.take() {
             self.notice = Some(words.into());
         }
+        self.follow_saved();
+    }
+
+    /// Shows the saved text, unless another is open.
+    fn follow_saved(&mut self) {
         if !self.is_read_only && *self.saved.text() != self.text {
             self.set_text(normalised(self.saved.text()));
         }
     }
 
-    /// Changes the saved document, and [settles](Self::settle) the result.
+    /// Changes the saved document, and shows its text.
     pub(crate) fn update<T>(&mut self, change: impl FnOnce(&mut SavedDocument) -> T) -> T {
         let result = change(&mut self.saved);
-        self.settle();
+        self.follow_saved();
         result
     }
 
@@ -124,7 +129,7 @@ impl Document {
     /// Closes the read-only text, and shows the user's own again.
     pub(crate) fn put_away(&mut self) {
         self.is_read_only = false;
-        self.settle();
+        self.follow_saved();
     }
 
     fn set_text(&mut self, text: Rc<str>) {

@@ -338,7 +338,7 @@ impl Reducible for State {
                 next.document.notice = None;
                 if next.document.replace(&text, next.document.saved.now()) {
                     let words = "Your previous text is under Files, in “Earlier versions”.";
-                    next.document.notice.get_or_insert_with(|| words.into());
+                    next.document.notice = Some(words.into());
                 }
                 next.is_edited = false;
             }
@@ -360,6 +360,7 @@ impl Reducible for State {
                 }
             }
         }
+        next.document.settle();
         if next.document.revision() != revision {
             next.check = Check::of(next.document.text());
             (next.subject, next.expected) = (None, None);

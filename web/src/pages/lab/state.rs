@@ -412,6 +412,7 @@ impl Reducible for State {
             next.follow_setup(&self);
         }
         next.keep_beside();
+        next.document.settle();
         if next.document.text() != self.document.text() {
             next.is_replaced = is_replacement;
         }

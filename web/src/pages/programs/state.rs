@@ -466,6 +466,7 @@ impl Reducible for State {
         if next.setup() != self.setup() {
             next.store_setup();
         }
+        next.document.settle();
         if next == *self { self } else { Rc::new(next) }
     }
 }

@@ -304,6 +304,15 @@ fn replacing_a_definition_of_the_user_can_be_undone() {
 }
 
 #[test]
+fn a_side_effect_of_saving_is_announced_instead_of_the_action() {
+    let mut state = opened(FRAGILE);
+    state.document.saved.notice = Some("The snapshots were deleted.");
+    state.update(Action::Replace(Draft::unnamed("a\nb")));
+    assert_eq!(state.document.notice.as_deref(), Some("The snapshots were deleted."));
+    assert_eq!(state.offer, None);
+}
+
+#[test]
 fn a_file_with_the_same_name_is_offered_the_assumptions_of_the_one_before() {
     let mut state = State::load(Memory::new());
     let open = |source, assumptions| Action::OpenFiles {
