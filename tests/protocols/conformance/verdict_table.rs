@@ -16,6 +16,7 @@ use coordinator_explain::report::{
     CheckReport,
     PropertyResult::{self, Holds, NotChecked, Violated},
 };
+use coordinator_protocols::protocol::{PropertyId, ProtocolFamily};
 use coordinator_tests::library;
 
 fn query(scenario: Scenario, settings: &str) -> Query {
@@ -136,4 +137,18 @@ fn a_check_says_when_its_fault_budget_cannot_test_a_property() {
     let rows = report(&query(library("m21").undisturbed(), "crashes=1")).properties;
     let why = rows.into_iter().find(|it| it.id == "S5").and_then(|it| it.why);
     assert!(why.expect("it has a caveat").contains("no recoveries"));
+}
+
+#[test]
+fn the_manual_lists_every_property() {
+    let concepts = include_str!("../../../docs/concepts.md");
+    for id in PropertyId::ALL {
+        assert!(concepts.contains(&format!("`{id}`")), "docs/concepts.md lacks {id}");
+    }
+
+    let lab = include_str!("../../../learn/course/reference/lab.md");
+    let families = [ProtocolFamily::AtomicCommit, ProtocolFamily::Saga];
+    for id in families.iter().flat_map(|it| it.info().properties).map(|it| it.id) {
+        assert!(lab.contains(&format!("\n| {id} |")), "lab.md has no row for {id}");
+    }
 }

@@ -63,7 +63,20 @@ fn of_commit(id: ProcessId, reason: &AtomicCommitReason) -> Option<&'static str>
         AtomicCommitReason::CommittedLostWork { process, .. } => (process, "lost its changes"),
         AtomicCommitReason::WrittenInDoubt { process, .. } => (process, "rows overwritten"),
         AtomicCommitReason::ForgottenInDoubt { process, .. } => (process, "forgot too early"),
-        _ => return None,
+        AtomicCommitReason::Diverged { .. }
+        | AtomicCommitReason::NoneDecided
+        | AtomicCommitReason::AllDecided(_)
+        | AtomicCommitReason::NoneReversed
+        | AtomicCommitReason::CommittedWithoutVotes { .. }
+        | AtomicCommitReason::AllVotedYes
+        | AtomicCommitReason::NoneCommitted
+        | AtomicCommitReason::NonTriviality(_)
+        | AtomicCommitReason::Termination(_)
+        | AtomicCommitReason::NoneWrittenInDoubt
+        | AtomicCommitReason::Forgetting(_)
+        | AtomicCommitReason::CommittedOnFalseVotes { .. }
+        | AtomicCommitReason::FalseRead { .. }
+        | AtomicCommitReason::Release(_) => return None,
     };
     (process == id).then_some(text)
 }

@@ -175,7 +175,23 @@ impl Reason {
             | Self::Saga(SagaReason::Termination(reason) | SagaReason::Release(reason)) => {
                 Some(*reason)
             }
-            Self::AtomicCommit(_)
+            Self::AtomicCommit(
+                AtomicCommitReason::Diverged { .. }
+                | AtomicCommitReason::NoneDecided
+                | AtomicCommitReason::AllDecided(_)
+                | AtomicCommitReason::Reversed { .. }
+                | AtomicCommitReason::NoneReversed
+                | AtomicCommitReason::CommittedWithoutVotes { .. }
+                | AtomicCommitReason::AllVotedYes
+                | AtomicCommitReason::NoneCommitted
+                | AtomicCommitReason::NonTriviality(_)
+                | AtomicCommitReason::WrittenInDoubt { .. }
+                | AtomicCommitReason::NoneWrittenInDoubt
+                | AtomicCommitReason::ForgottenInDoubt { .. }
+                | AtomicCommitReason::CommittedOnFalseVotes { .. }
+                | AtomicCommitReason::CommittedLostWork { .. }
+                | AtomicCommitReason::FalseRead { .. },
+            )
             | Self::Transactions(_)
             | Self::Saga(_)
             | Self::Program(_)

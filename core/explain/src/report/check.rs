@@ -196,24 +196,33 @@ impl PropertyReport {
 }
 
 /// Returns the reason why no protocol at all could violate a property within the bounds, if there is one.
+#[allow(clippy::enum_glob_use, reason = "every property is listed")]
 pub(super) fn untested(query: &Query, id: PropertyId) -> Option<&'static str> {
+    use PropertyId::*;
     let (scenario, budget) = (&query.scenario, &query.budget);
     let refuses = |it: &WorkOutcome| matches!(it, WorkOutcome::Refused | WorkOutcome::Failed);
     match (id, scenario.info().family) {
-        (PropertyId::Isolation, ProtocolFamily::AtomicCommit) if budget.rivals == 0 => Some(
+        (Isolation, ProtocolFamily::AtomicCommit) if budget.rivals == 0 => Some(
             "Isolation was not tested, because no other transaction competes for the same rows in this search.",
         ),
-        (PropertyId::Isolation, ProtocolFamily::Saga) if scenario.setup().leaders().len() < 2 => {
+        (Isolation, ProtocolFamily::Saga) if scenario.setup().leaders().len() < 2 => {
             Some("Isolation was not tested, because this search has only one saga.")
         }
-        (PropertyId::NonTriviality | PropertyId::NoNeedlessRollback, _)
+        (NonTriviality | NoNeedlessRollback, _)
             if !budget.all_votes && scenario.votes.iter().any(refuses) =>
         {
             Some(
                 "This property applies only if every participant succeeds, but with the chosen votes at least one does not.",
             )
         }
-        _ => None,
+        (
+            Runs | Agreement | Stability | CommitValidity | NonTriviality | Termination | Isolation
+            | Forgetting | Release | Serialisability | NoDirtyRead | ReadYourWrites | Durability
+            | NoUncommittedRead | NoLostUpdate | NoReadSkew | NoWriteSkew | AllOrNone | AtMostOnce
+            | ReverseOrder | NoLateStep | SagaTermination | SagaStability | TruthfulRecords
+            | NoNeedlessRollback | Always | Eventually,
+            _,
+        ) => None,
     }
 }
 

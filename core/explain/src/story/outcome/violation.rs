@@ -71,7 +71,23 @@ impl Facts {
                 | Commit::FalseRead { process, .. }
                 | Commit::WrittenInDoubt { process, .. },
             ) => [ProcessSet::one(process), ProcessSet::EMPTY],
-            _ => [ProcessSet::EMPTY; 2],
+            Reason::AtomicCommit(
+                Commit::NoneDecided
+                | Commit::AllDecided(_)
+                | Commit::NoneReversed
+                | Commit::AllVotedYes
+                | Commit::NoneCommitted
+                | Commit::NonTriviality(_)
+                | Commit::Termination(_)
+                | Commit::NoneWrittenInDoubt
+                | Commit::Forgetting(_)
+                | Commit::Release(_),
+            )
+            | Reason::Transactions(_)
+            | Reason::Saga(_)
+            | Reason::Program(_)
+            | Reason::Anomaly(_)
+            | Reason::Stated(..) => [ProcessSet::EMPTY; 2],
         };
         Self::Processes(property.id, parties)
     }
