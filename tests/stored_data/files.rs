@@ -150,7 +150,9 @@ fn the_definition_with_caveats_keeps_its_roles_and_findings_once_it_is_valid() {
             ["limit", 6],
             ["possibly-missing", 6],
             ["rollback-input", 7],
+            ["lone-value", 7],
             ["unevaluated", 8],
+            ["lone-value", 8],
             ["placeholder-topic", 9],
         ])
     );

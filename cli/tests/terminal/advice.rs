@@ -73,7 +73,7 @@ fn two_phase_with(code: &str) -> (String, usize) {
 }
 
 fn advice(line: usize, size: u8) -> String {
-    format!("line {line}, which the size alone decides (to try it, use --participants {size})")
+    format!("line {line}, which the size alone decides (to try it, use `--participants {size}`)")
 }
 
 #[test]
@@ -118,6 +118,6 @@ fn a_lab_pass_mentions_a_guard_on_the_participant_count_unless_both_branches_ran
         let guarded = format!("{handler} when {guard} {{ abort() }}\n{handler}");
         let source = say(&["lab", "new", "2pc"]).out.replace(handler, &guarded);
         let text = say_with(&["lab", "check", "-", "--crashes", "0"], &source).exits(0).out;
-        assert_eq!(text.contains("use --participants 1"), is_named, "{text}");
+        assert_eq!(text.contains("use `--participants 1`"), is_named, "{text}");
     }
 }

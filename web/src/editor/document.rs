@@ -141,7 +141,7 @@ impl Document {
 }
 
 /// Returns a text as the editor and the parsers see it.
-fn normalised(text: &str) -> Rc<str> {
+pub(crate) fn normalised(text: &str) -> Rc<str> {
     unix_line_ends(text.trim_start_matches('\u{feff}')).into()
 }
 

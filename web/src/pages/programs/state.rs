@@ -199,19 +199,13 @@ impl State {
             None => (None, None, None),
         };
 
-        let saved = slot.map(|slot| SavedDocument::open(storage, Location::Program(slot)));
-        let front = match &saved {
+        let document = open_document(storage, slot, linked);
+        let front = match slot {
             None if played.is_some() => Part::Run,
             // A new task begins with its specification.
-            Some(it) if slot.is_some_and(|slot| slot.task.is_some()) && !it.has_text() => {
-                Part::Check
-            }
+            Some(slot) if slot.task.is_some() && !document.saved.has_text() => Part::Check,
             _ => Part::Editor,
         };
-        let mut document = Document::new(saved.unwrap_or_else(SavedDocument::unsaved));
-        if slot.is_none() {
-            document.read(linked.unwrap_or_default());
-        }
 
         let usual = (setup.settings.goal == Goal::Violated).then_some(ProtocolFamily::AtomicCommit);
         let family = played.as_ref().map(Played::family).or(usual);
@@ -301,7 +295,8 @@ impl State {
     /// Returns the source in the editor, unless it has not loaded or a link lacks it.
     pub(super) fn source(&self) -> Option<Rc<str>> {
         let is_typed = self.document.editable().is_some_and(SavedDocument::has_text);
-        Some(self.document.text().clone()).filter(|text| is_typed || !text.is_empty())
+        let may_be_empty = is_typed || self.linked_language.is_some();
+        Some(self.document.text().clone()).filter(|text| may_be_empty || !text.is_empty())
     }
 
     /// Returns whether the editor shows `source`.
@@ -407,6 +402,20 @@ impl State {
             self.show_tab(Tab::Rules);
         }
     }
+}
+
+/// Opens the program in a slot or, without one, the source of a link.
+fn open_document(
+    storage: &'static dyn Storage,
+    slot: Option<Slot>,
+    linked: Option<&str>,
+) -> Document {
+    if let Some(slot) = slot {
+        return Document::new(SavedDocument::open(storage, Location::Program(slot)));
+    }
+    let mut document = Document::new(SavedDocument::unsaved());
+    document.read(linked.unwrap_or_default());
+    document
 }
 
 impl Reducible for State {

@@ -64,6 +64,14 @@ pub(super) struct NodeModel {
     pub(super) own: Option<(&'static str, Vec<Part>)>,
 }
 
+/// Removes the label of a long value, for which only a full card has room.
+fn fitted(mut stake: Stake, density: Density) -> Stake {
+    if density != Density::Full && stake.label.len() + stake.value.len() > 11 {
+        stake.label.clear();
+    }
+    stake
+}
+
 impl NodeModel {
     pub(super) fn new(input: &Input<'_>, id: ProcessId) -> Self {
         let at = input.at;
@@ -72,7 +80,7 @@ impl NodeModel {
         let view = &at.snapshot.processes[id.index()];
         let role = setup.processes[id.index()].role;
 
-        let mut at_stake = stake_of(at, id, density);
+        let at_stake = stake_of(at, id, density).map(|stake| fitted(stake, density));
         let (mut tone, mut state) = state(at, id, density);
         if let Some(harm) = harm(at, id) {
             (tone, state) = (Tone::Wrong, if view.up { harm } else { format!("{harm}, crashed") });
@@ -91,14 +99,6 @@ impl NodeModel {
         let is_named_by_role = setup.display_name(id).eq_ignore_ascii_case(setup.role_name(id));
         if density == Density::Full && role.leads() && !is_named_by_role && state.len() <= 18 {
             state = format!("{}, {state}", role.name());
-        }
-
-        // A compact card has room for the label of a short value only.
-        if density != Density::Full
-            && let Some(stake) = &mut at_stake
-            && stake.label.len() + stake.value.len() > 11
-        {
-            stake.label.clear();
         }
 
         // A low card has one row below its state. A leader's state never takes a second line.

@@ -8,13 +8,12 @@ use coordinator_engine::{
     scenario::{Link, Scenario},
     simulate::is_recorded,
 };
-use coordinator_input::unix_line_ends;
 use coordinator_protocols::protocol::{Note, ProtocolFamily};
 use yew::Reducible;
 
 use super::State;
 use crate::{
-    editor::{part::Part, shown_at::shown_at},
+    editor::{document::normalised, part::Part, shown_at::shown_at},
     pages::programs::inspector,
     platform::{media::reduced_motion, runner::Error},
     routes,
@@ -45,7 +44,7 @@ impl Played {
     /// Opens a recording at the link's step, or else at its violation or end.
     pub(super) fn recorded(link: &Link) -> Self {
         let source = link.scenario.program.as_ref().and_then(|program| program.source());
-        let mut played = Self::new(link, unix_line_ends(source.map_or("", |it| &it.text)).into());
+        let mut played = Self::new(link, normalised(source.map_or("", |it| &it.text)));
         if link.cursor.is_none() {
             let state = Rc::make_mut(&mut played.state);
             state.cursor = shown_at(&state.run);

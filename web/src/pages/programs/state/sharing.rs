@@ -1,9 +1,10 @@
 //! The link to the program in the editor.
 
-use coordinator_input::unix_line_ends;
-
 use super::{Played, State};
-use crate::routes::lab::{self, CheckSetup, SourceKind};
+use crate::{
+    editor::document::normalised,
+    routes::lab::{self, CheckSetup, SourceKind},
+};
 
 const WITH_RUN: &str = "The link opens a recording of this run. It contains the program’s source, \
                         and the size and settings of its check.";
@@ -27,7 +28,7 @@ impl State {
         let (setup, source) = (self.setup(), self.source());
         let of_run = |played: &Played| lab::of_checked_run(&played.state.link(), &setup);
         let run = self.current_run().and_then(of_run);
-        let recorded = self.recorded_source().map(|it| unix_line_ends(&it.text));
+        let recorded = self.recorded_source().map(|it| normalised(&it.text));
         let has_source = recorded.is_some() && recorded.as_deref() == source.as_deref();
 
         match (run, source.zip(self.language())) {

@@ -37,7 +37,7 @@ fn the_run_of_a_smaller_case_violates_a_property() {
     let case = first_case(&mut JobQueue::default(), Link::new(large).code(), settings);
     let run = Link::parse(&case.link.expect("a partition breaks 3PC")).expect("it opens").scenario;
     assert_eq!(run.votes.len(), 2);
-    let trace = simulate(&run);
+    let trace = simulate(&run.for_page());
     let verdict = Verdict::at(&trace, trace.len());
     assert_eq!(verdict.violated().map(|it| &it.why), case.why.as_ref());
 }
