@@ -417,7 +417,11 @@ fn a_script_report_prints_the_cause_before_its_notes_and_leaves_the_schedule_to_
         assert!(!out.lines().any(|line| line.ends_with(" next")), "{out}");
     }
 
-    let report = check("kv-read-committed", VERSION_CHECK, LOST_UPDATE, &["--json"]).json();
+    // The second transaction reads `x` in time only if its messages overtake those of the first.
+    let late = "T1: r(x) w(x); T2: r(y) w(y) r(z) w(z) r(x) w(x)";
+    let out = check("kv-read-committed", late, LOST_UPDATE, &[]).exits(1).out;
+    assert!(!out.lines().any(|line| line.ends_with(" next")), "{out}");
+    let report = check("kv-read-committed", late, LOST_UPDATE, &["--json"]).json();
     assert!(report["ordering"][0].is_string(), "{report}");
 }
 

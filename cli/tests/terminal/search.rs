@@ -133,7 +133,7 @@ fn check_and_table_refuse_unknown_names_and_unsupported_queries() {
 fn shrink_removes_the_interventions_that_the_outcome_does_not_need() {
     let shrunk = found("shrink x1", 0);
     assert_eq!((&shrunk["before"], &shrunk["after"]), (&1.into(), &1.into()));
-    let broken = found("check m4 --crashes 1 --recoveries 1", 1);
+    let broken = say(&["run", "m4", "--with", "after step 17: crash p2", "--json"]).exits(1).json();
     let args = ["shrink", broken["link"].as_str().expect("it has a link"), "--json"];
     let shrunk = say(&args).json();
     assert!(shrunk["after"].as_u64() < shrunk["before"].as_u64(), "{shrunk}");

@@ -70,9 +70,12 @@ impl Witness {
         Some(Self::of(&target, least, self.steps))
     }
 
-    /// Returns the scenario, unless it has a recording, which lacks the replies for other runs.
+    /// Returns the scenario, unless an edit could give a run that the search does not have.
+    /// A recording lacks the replies for other runs. Without its crash, a reordered broadcast would
+    /// be a lost message.
     fn editable(&self) -> Option<&Scenario> {
-        Some(&self.scenario).filter(|run| !run.program.as_ref().is_some_and(Program::is_external))
+        let is_recorded = self.scenario.program.as_ref().is_some_and(Program::is_external);
+        (!is_recorded && !self.reorders_broadcast).then_some(&self.scenario)
     }
 }
 

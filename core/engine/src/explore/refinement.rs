@@ -330,7 +330,8 @@ impl<const W: usize> Refinement<W> {
         let scenario =
             model.0.scenario(&model.plan(&path)).map_err(|_| QueryLimit::Interventions)?;
         let mut witness = Witness::of(&self.target, scenario, bounded(path.steps.len()));
-        if path.steps.iter().any(|(step, _)| step.reorders_broadcast()) {
+        witness.reorders_broadcast = path.steps.iter().any(|(step, _)| step.reorders_broadcast());
+        if witness.reorders_broadcast {
             witness.why.push_str(REORDERED);
         }
         Ok(witness)

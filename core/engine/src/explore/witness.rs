@@ -31,6 +31,8 @@ pub struct Witness {
     pub cursor: Option<u32>,
     /// The digest of the run.
     pub digest: u32,
+    /// Whether a lost message stands for one that a crash has kept from being sent.
+    pub(super) reorders_broadcast: bool,
 }
 
 /// The explanation for a transaction or saga that has begun and can no longer end.
@@ -88,7 +90,8 @@ impl Witness {
             }
         };
 
-        Self { scenario, property, why, who, steps, cursor, digest: trace.digest() }
+        let digest = trace.digest();
+        Self { scenario, property, why, who, steps, cursor, digest, reorders_broadcast: false }
     }
 
     /// Describes a given run that reaches the target at this cursor. Unlike a run that a search has

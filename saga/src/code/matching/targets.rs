@@ -112,13 +112,23 @@ impl Comparison<'_, '_> {
         let compared = self.by_name(values.content(other.arguments));
         let is_compared = |name: &str| compared.get(name).is_some_and(|ids| !ids.is_empty());
 
+        let parts = &values.content(own.arguments).parts;
+        let is_paired =
+            |part: &Part<'_>| values.text(part.value).is_some() && is_compared(part.name);
+        let paired = values.ids(parts.iter().filter(|it| is_paired(it)).map(|it| it.value));
+
         let mut names = Vec::new();
-        for part in values.content(own.arguments).parts.iter().filter(|part| part.depth > 0) {
-            let (ids, is_text) = (&values.ids([part.value]) - &settled, values.text(part.value));
+        for part in parts.iter().filter(|part| part.depth > 0) {
+            let (mut ids, is_text) =
+                (&values.ids([part.value]) - &settled, values.text(part.value));
+            // An object is not lone because of a field that the other call has too.
+            if is_text.is_none() {
+                ids = &ids - &paired;
+            }
             // An unnamed number is an amount, and an unnamed object only groups its fields.
             let is_unnamed = is_position(part.name);
             if is_unnamed && (is_text.is_none() || values.is_number(part.value))
-                || is_text.is_some() && is_compared(part.name)
+                || is_paired(part)
                 || values.overlap(&ids, other.ids)
             {
                 continue;

@@ -157,7 +157,7 @@ ATTEMPTS: dict[str, list[Attempt]] = {
     ],
     "empty-field.py": [
         (INCONCLUSIVE, "empty-argument", []),
-        (PASS, "", [("def refund(order)", "def refund(order_id)"), ("compensate(order)", "compensate(order.id)")]),
+        (PASS, "", [("def refund(order)", "def refund(order_id)"), ("[refund]", "[lambda it: refund(it.id)]")]),
     ],
     "id-of-no-request.py": [
         (INCONCLUSIVE, "reversed-refusal", []),

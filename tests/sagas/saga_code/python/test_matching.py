@@ -92,7 +92,7 @@ class Matching(unittest.TestCase):
         options = f"steps={{{step}: (undo := {undo})}}, errors={{undo: []}}"
         for given, cases in {
             "'north'": {"'north'": "pass", "'south'": "other-value", "'south wing'": "other-value"},
-            "'east'": {"'east wing'": "other-value", "'east:undo'": "pass", "'east', 'at once'": "pass"},
+            "'east'": {"'east wing'": "other-value", "'east:undo'": "pass", "'east', 'at once'": "other-value"},
             "'east wing'": {"'east'": "other-value"},
             "'north', 'box'": {"'box', 'south'": "other-value", "'box', 'north'": "pass"},
             "f'{key}:north'": {"f'{key}:south'": "other-value"},
@@ -121,12 +121,13 @@ class Matching(unittest.TestCase):
             "amount=5, gift=True": {"": "pass"},
             "seats=['a', 'b']": {
                 "seats=['a']": "other-value", "seats=[]": "other-value", "seat='b'": "other-value",
-                "seats=['b', 'a']": "pass", "": "pass",
+                "seats=['b', 'a']": "pass", "": "other-value",
             },
             "lines=[{'sku': 'a', 'kind': 'box'}, {'sku': 'b', 'kind': 'box'}]": {
-                "skus=['a']": "other-value", "skus=['a', 'b']": "pass", "kind='box'": "pass",
+                "skus=['a'], kind='box'": "other-value", "skus=['a', 'b'], kind='box'": "pass",
+                "skus=['a', 'b']": "other-value", "kind='box'": "other-value",
             },
-            "order, 'a'": {"'a'": "pass"},
+            "order, 'a'": {"'a'": "other-value", "order, 'a'": "pass"},
         }.items():
             rollbacks = {f"send('free', key, {it})": expected for it, expected in cases.items()}
             self.expect(f"send('hold', key, {given})", options + ", errors={undo: []}", rollbacks)
@@ -163,7 +164,7 @@ class Matching(unittest.TestCase):
         self.expect(forward, STEPS, {"release(key); refund(key)": "pass"})
 
     def test_a_retry_with_another_reason_can_fail_again(self):
-        rollback = "for it in 'ab':\n try: release(it, 'first')\n except Exception:\n  try: release(it, 'again')"
+        rollback = "for it in 'ab':\n try: release(it, 'failed')\n except Exception:\n  try: release(it, 'timed out')"
         self.expect("for it in 'ab': reserve(it)", "steps={reserve: release}, handovers=[ticket]", {
             rollback + "\n  except Exception: ticket(key)": "pass",
         })
@@ -217,7 +218,9 @@ class Matching(unittest.TestCase):
 
     def test_doubt_about_a_part_of_a_key(self):
         self.expect("reserve(key + '/0')", ITEMS, {"release(key)": "only a part", "release(key + '/0')": "pass"})
-        self.expect("reserve(key, 'abc-0')", ITEMS, {"release(key, 'abc')": "only a part", "release(key)": "pass"})
+        self.expect("reserve(key, 'abc-0')", ITEMS, {
+            "release(key, 'abc')": "only a part", "release(key)": ONLY_OTHER_VALUE,
+        })
         for arguments in ("f'/orders/{key}'", "key, key + ':hold'"):
             self.expect(f"reserve({arguments})", ITEMS, {"release(key)": "pass"})
 

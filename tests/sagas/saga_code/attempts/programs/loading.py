@@ -1,6 +1,6 @@
 """A module selects the rollback by the clock while it loads, and the function has no branch on that."""
 
-from loading_rules import alert, charge, refund, undo
+from loading_rules import alert, charge, refund, undo  # noqa: I001 (it must load before the kit)
 
 from coordinator_saga import Saga
 
