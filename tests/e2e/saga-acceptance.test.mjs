@@ -126,8 +126,9 @@ suite('accepted defects', (test) => {
     async ({ page, open }) => {
       const caveats = page.getByRole('list', { name: 'Caveats' });
       await open(SAGA);
-      // Under another name, the field is not also compared with that of the step.
-      const source = MISSPELT.replace('"ticketId.$": "$.ticketID"', '"id.$": "$.ticketID"');
+      // A note is not also compared with the arguments of the step.
+      const payload = '"ticketId.$": "$.ticketId", "note.$": "$.ticketID"';
+      const source = MISSPELT.replace('"ticketId.$": "$.ticketID"', payload);
       await pick(page, file('seat.json', source));
       await verdict(page, /^The verdict depends on /);
       await caveats.getByText('$.ticketID').waitFor();
