@@ -4,7 +4,7 @@ mod causes;
 
 use std::collections::BTreeSet;
 
-use coordinator_workflow::{Finding, FindingKind, Move, Run, StateId, Workflow};
+use coordinator_workflow::{ErrorNames, Finding, FindingKind, Move, Run, StateId, Workflow};
 
 use crate::{
     Assumptions, Error, Format, Machine,
@@ -80,13 +80,13 @@ pub(crate) trait Importer {
 }
 
 /// Like [`Run::describe`], but shows a missing input as a failure instead of a choice.
-pub(crate) fn describe_run(workflow: &Workflow, run: &Run) -> Vec<String> {
+pub fn describe_run(workflow: &Workflow, run: &Run, errors: ErrorNames) -> Vec<String> {
     let is_gate = |step: &Move| matches!(step, Move::Choose { state, .. } if gated_reader(workflow, *state).is_some());
 
     let mut lines = Vec::new();
     for part in run.moves.split_inclusive(is_gate) {
         let moves = part.iter().copied().filter(|step| !is_gate(step)).collect();
-        lines.extend(Run { moves, ..Run::default() }.describe(workflow));
+        lines.extend(Run { moves, ..Run::default() }.describe_with(workflow, errors));
         lines.extend(part.last().and_then(|step| starved_at(workflow, *step)).map(starved_name));
     }
     lines

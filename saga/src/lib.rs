@@ -76,6 +76,7 @@ pub use discovery::{Contents, contents, resembles_definition, without_rollback};
 pub use edit::Fix;
 pub use error::Error;
 pub use fix::{Fixed, fix_all, suggest_fixes, unified_diff};
+pub use importer::describe_run;
 pub use markdown::markdown;
 pub use model::{Document, Format, Machine, Model};
 pub use question::Question;

@@ -1,6 +1,6 @@
 //! The verdict and the findings of a check, as plain data.
 
-use coordinator_workflow::{Finding, FindingKind, Run, Workflow};
+use coordinator_workflow::{ErrorNames, Finding, FindingKind, Run, Workflow};
 use serde::{Deserialize, Serialize};
 
 use crate::{Machine, encoding, importer::Importer, lasting};
@@ -64,7 +64,7 @@ impl FindingReport {
             line: if finding.line == 0 { machine.line } else { finding.line },
             message: lasting::message(workflow, finding),
             fix: lasting::advice(workflow, finding, importer.advise(workflow, machine, finding)),
-            failures: crate::importer::describe_run(workflow, &finding.run),
+            failures: crate::importer::describe_run(workflow, &finding.run, ErrorNames::All),
             depends_on: choices.map(|it| workflow.state(it).name.clone()).collect(),
             run: finding.run.clone(),
             link: None,

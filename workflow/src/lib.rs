@@ -43,7 +43,7 @@ pub use finding::{Finding, FindingKind};
 pub use ledger::{Change, Completion, HalfDone, Ledger};
 pub use origin::Origin;
 pub use reactions::{Effects, End, Input, Lookup, Reaction, Reactions, Target};
-pub use run::{EndlessRun, Injection, Outcome, Run, Script};
+pub use run::{EndlessRun, ErrorNames, Injection, Outcome, Run, Script};
 pub use search::{Bounds, Search, SearchResult};
 pub use system::Move;
 pub use task_set::TaskSet;

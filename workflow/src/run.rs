@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use crate::{
-    Ending, Event, Execution, FindingKind, HalfDone, Interruption, Move, StateId, TaskId, TaskSet,
-    Workflow,
+    Ending, Event, Execution, FailureKind, FindingKind, HalfDone, Interruption, Move, StateId,
+    TaskId, TaskSet, Workflow,
     system::{Log, System, agrees},
 };
 
@@ -199,6 +199,11 @@ impl Run {
     /// Describes the failures, interruptions and choices in order, such as
     /// `ChargeCard is refused (Declined)`.
     pub fn describe(&self, workflow: &Workflow) -> Vec<String> {
+        self.describe_with(workflow, ErrorNames::All)
+    }
+
+    /// Like [`Self::describe`], with a choice of the errors to name.
+    pub fn describe_with(&self, workflow: &Workflow, errors: ErrorNames) -> Vec<String> {
         let is_notable = |it: &&Move| {
             !matches!(it, Move::Finish { failure: None, .. }) && !workflow.is_usual(**it)
         };
@@ -206,15 +211,39 @@ impl Run {
         let line = |same: &[&Move]| {
             let times =
                 if same.len() > 1 { format!(", {} times", same.len()) } else { String::new() };
-            same[0].describe(workflow) + &times
+            same[0].describe_with(workflow, errors) + &times
         };
         notable.chunk_by(|one, other| one == other).map(line).collect()
+    }
+}
+
+/// The errors that the description of a run names.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ErrorNames {
+    /// Every error, as a handler would have to name it.
+    All,
+    /// Only those whose names say more than the kind of their failure.
+    Specific,
+}
+
+impl ErrorNames {
+    fn includes(self, error: &str, kind: FailureKind) -> bool {
+        let general = match kind {
+            FailureKind::Refused => "Refused",
+            _ if kind.is_timeout() => "Timeout",
+            _ => "Error",
+        };
+        self == Self::All || error != general
     }
 }
 
 impl Move {
     /// Describes the move as a clause.
     pub fn describe(self, workflow: &Workflow) -> String {
+        self.describe_with(workflow, ErrorNames::All)
+    }
+
+    fn describe_with(self, workflow: &Workflow, errors: ErrorNames) -> String {
         match self {
             Self::Finish { task, failure } => {
                 let task = workflow.task(task);
@@ -223,9 +252,11 @@ impl Move {
                     return format!("{} succeeds", task.name);
                 };
                 match &failure.error {
-                    Some(error) => format!("{} {} ({error})", task.name, failure.kind.phrase()),
+                    Some(error) if errors.includes(error, failure.kind) => {
+                        format!("{} {} ({error})", task.name, failure.kind.phrase())
+                    }
                     None if failure.kind.is_timeout() => format!("{} never replies", task.name),
-                    None => format!("{} {}", task.name, failure.kind.phrase()),
+                    Some(_) | None => format!("{} {}", task.name, failure.kind.phrase()),
                 }
             }
             Self::Choose { state, branch } => {

@@ -34,10 +34,29 @@ pub(crate) struct Look {
     pub(crate) class: &'static str,
     /// The outcome of a run, such as `blocked`.
     pub(crate) word: &'static str,
-    /// The result of a crash, such as `Would block`.
-    pub(crate) verb: &'static str,
+    /// The result of a crash.
+    pub(crate) prospect: Prospect,
     /// A symbol for places that are too narrow for a word.
     pub(crate) sign: &'static str,
+}
+
+/// What a crash would lead to.
+#[derive(Clone, Copy)]
+pub(crate) enum Prospect {
+    /// A verb that follows “Would”, such as `block`.
+    Would(&'static str),
+    /// A whole phrase.
+    Is(&'static str),
+}
+
+impl Prospect {
+    /// Returns the words in full, and for a narrow place.
+    pub(crate) fn words(self) -> (String, &'static str) {
+        match self {
+            Self::Would(verb) => (format!("Would {verb}"), verb),
+            Self::Is(phrase) => (phrase.into(), phrase),
+        }
+    }
 }
 
 impl Look {
@@ -55,33 +74,36 @@ impl Look {
     }
 
     pub(crate) fn of(run: &Run, ending: Ending) -> Self {
+        use Prospect::{Is, Would};
         let info = run.scenario().info();
         let is_saga = info.family.info().has_steps;
-        let (class, word, verb, sign) = match ending {
+        let (class, word, prospect, sign) = match ending {
             Ending::Committed => (
                 "commit",
                 info.past_tense(Decision::Commit),
-                if is_saga { "Would complete" } else { "Would commit" },
+                Would(if is_saga { "complete" } else { "commit" }),
                 "✓",
             ),
             Ending::Aborted => (
                 "abort",
                 info.past_tense(Decision::Abort),
-                if is_saga { "Would roll back" } else { "Would abort" },
+                Would(if is_saga { "roll back" } else { "abort" }),
                 "–",
             ),
-            Ending::Blocked => ("blocked", "blocked", "Would block", "!"),
-            Ending::Holds => ("commit", "rules hold", "Rules hold", "✓"),
-            Ending::Violated if run.is_design() => ("violation", "rule broken", "Rule broken", "✕"),
-            Ending::Violated => ("violation", "went wrong", "Would go wrong", "✕"),
-            Ending::Anomaly => ("violation", "anomaly", "Would go wrong", "✕"),
-            Ending::Parked => ("doubt", "parked", "Would park", "?"),
-            Ending::Undecided => ("doubt", "unfinished", "Would not finish", "?"),
-            Ending::ReadOnly => ("abort", "read-only", "Read-only", "–"),
-            Ending::Mixed => ("abort", "finished", "Mixed", "±"),
-            _ => ("doubt", "unknown", "Unknown", "?"),
+            Ending::Blocked => ("blocked", "blocked", Would("block"), "!"),
+            Ending::Holds => ("commit", "rules hold", Is("Rules hold"), "✓"),
+            Ending::Violated if run.is_design() => {
+                ("violation", "rule broken", Is("Rule broken"), "✕")
+            }
+            Ending::Violated => ("violation", "went wrong", Would("go wrong"), "✕"),
+            Ending::Anomaly => ("violation", "anomaly", Would("go wrong"), "✕"),
+            Ending::Parked => ("doubt", "parked", Would("park"), "?"),
+            Ending::Undecided => ("doubt", "unfinished", Would("not finish"), "?"),
+            Ending::ReadOnly => ("abort", "read-only", Is("Read-only"), "–"),
+            Ending::Mixed => ("abort", "finished", Is("Mixed"), "±"),
+            _ => ("doubt", "unknown", Is("Unknown"), "?"),
         };
-        Self { class, word, verb, sign }
+        Self { class, word, prospect, sign }
     }
 }
 

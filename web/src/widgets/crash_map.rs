@@ -419,14 +419,11 @@ fn segments(run: &Run, map: &CrashMap, track: &Scale) -> Html {
         let first = &same[0];
         let look = Look::of(run, first.result);
         let end = first.step - 1 + map.stride * bounded::<u32>(same.len());
-        let word = if is_ruled_out {
-            "Assumed not to crash"
-        } else {
-            first.harm.as_deref().unwrap_or(look.verb)
-        };
+        let own = if is_ruled_out { Some("Assumed not to crash") } else { first.harm.as_deref() };
+        let (word, short) = own.map_or_else(|| look.prospect.words(), |it| (it.into(), it));
         html! {
             <div class={look.class} style={track.span(first.step - 1, end)} aria-hidden="true"
-                data-word={word.to_owned()} data-short={word.trim_start_matches("Would ").to_owned()} data-sign={look.sign} />
+                data-word={word} data-short={short.to_owned()} data-sign={look.sign} />
         }
     };
 

@@ -8,8 +8,12 @@ use super::{
     orchestrator_of,
     shop::{Answer, Shop},
 };
-use crate::protocol::{
-    Fact, FactValue, Input, Note, OutcomeStatus, ProcessSet, RoleMachine, Status, Work, WorkOutcome,
+use crate::{
+    protocol::{
+        Fact, FactValue, Input, Note, OutcomeStatus, ProcessSet, RoleMachine, Status, Work,
+        WorkOutcome,
+    },
+    vocabulary::saga::STEP_FACTS,
 };
 
 /// The volatile state of a service.
@@ -80,7 +84,7 @@ impl RoleMachine<SagaOrchestrated> for Service {
         if let [row] = self.rows[..] {
             state = if self.now.is_some() { state } else { row.name() };
         } else {
-            let names = ["saga 1", "saga 2"].into_iter().zip(&self.rows);
+            let names = STEP_FACTS.into_iter().zip(&self.rows);
             facts.extend(
                 names.map(|(name, row)| Fact::new(name, FactValue::Word(row.name().into()))),
             );

@@ -19,6 +19,9 @@ pub(crate) const CHECKOUT_NAMES: [(&str, &str); 3] = [
     ("CreateShipment", "CancelShipment"),
 ];
 
+/// The names of a service's facts about its step in each of two sagas.
+pub const STEP_FACTS: [&str; 2] = ["saga 1", "saga 2"];
+
 /// The ids of the options and mistakes that change the meaning of a run.
 pub mod ids {
     pub const BUSINESS: &str = "business";

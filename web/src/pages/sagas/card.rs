@@ -31,7 +31,7 @@ pub(super) fn card(props: &FindingsProps, machine: &Machine, findings: &[usize])
                     { format!("{}.", finding.message) }
                 </button>
                 if is_selected {
-                    { cause(finding) }
+                    { cause(machine, finding) }
                 }
             </>
         })
@@ -61,10 +61,11 @@ pub(super) fn card(props: &FindingsProps, machine: &Machine, findings: &[usize])
     }
 }
 
-fn cause(finding: &FindingReport) -> Html {
+fn cause(machine: &Machine, finding: &FindingReport) -> Html {
+    let failures = machine.workflow.as_ref().and_then(|it| played::failures(it, &finding.run));
     html! {
-        if !finding.failures.is_empty() {
-            <p><b>{ "When: " }</b>{ played::failures(&finding.failures) }</p>
+        if let Some(failures) = failures {
+            <p><b>{ "When: " }</b>{ failures }</p>
         }
     }
 }

@@ -10,7 +10,7 @@ use super::{
     card::card,
     caveats,
     check::{Check, Machine, Problem},
-    code, details, emit, languages, manual_checks, played, snippet,
+    code, details, emit, languages, manual_checks, snippet,
     state::{Action, Detail, Pane},
     table,
 };
@@ -198,7 +198,7 @@ fn repaired(props: &FindingsProps, has_findings: bool) -> Option<Html> {
     Some(html! {
         <div class="saga-card saga-repaired" role="group" aria-label="Repaired run">
             <h2>{ repaired.ending }</h2>
-            <p><b>{ "When: " }</b>{ played::failures(&repaired.failures) }</p>
+            <p><b>{ "When: " }</b>{ repaired.failures.clone() }</p>
             <div class="saga-actions">
                 { props.button("Watch the repaired run", "primary", Action::Front(Pane::Run)) }
                 if has_findings {
@@ -245,9 +245,7 @@ fn summary(props: &FindingsProps, machine: &Machine) -> Html {
             html! { <p class="about">{ prose(&details::bounds(props.settings)) }</p> }
         }
         Verdict::Passed if machine.cards().is_empty() => {
-            // The last sentence is about the crash, which has its own card.
-            let rest = machine.crash().and_then(|_| review.summary.rsplit_once(". "));
-            let summary = rest.map_or(&*review.summary, |it| it.0);
+            let summary = &review.summary;
             let calm = props.button("Watch a run without failures", "", Action::Watch(None));
             message("", &format!("{summary}. {}", details::bounds(props.settings)), &calm)
         }

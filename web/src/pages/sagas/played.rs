@@ -6,9 +6,10 @@ use coordinator_engine::{
     scenario::{Link, MAX_TITLE, Scenario},
     simulate::workflow_scenario,
 };
-use coordinator_saga::{FindingReport, Settings};
+use coordinator_saga::{FindingReport, Settings, describe_run};
 use coordinator_workflow::{
-    FailureKind, Injection, Kind, Move, Outcome, Role, Run, Script, StateId, TaskId, Workflow,
+    ErrorNames, FailureKind, Injection, Kind, Move, Outcome, Role, Run, Script, StateId, TaskId,
+    Workflow,
 };
 use serde::Deserialize;
 use yew::Reducible as _;
@@ -41,7 +42,7 @@ impl Path {
     pub(super) fn new(workflow: &Workflow, run: Run) -> Result<Self, String> {
         let scenario = workflow_scenario(workflow, &run);
         let scenario = scenario.map_err(|why| format!("This run cannot be played: {why}."))?;
-        let mut caption = failures(&run.describe(workflow));
+        let mut caption = failures(workflow, &run).unwrap_or_else(|| NO_FAILURE.into());
         // Any other start is the name of a task, whose case must be kept.
         if caption.starts_with("the ") {
             caption.replace_range(..1, "T");
@@ -64,16 +65,13 @@ impl Path {
     }
 }
 
-/// Joins the failures of a run into a sentence, without the error names that only repeat the kind
-/// of failure.
-pub(super) fn failures(all: &[String]) -> String {
-    let mut text = if all.is_empty() { "No task fails".into() } else { all.join(", then ") };
-    for (phrase, error) in
-        [("refused", "Refused"), ("effect", "Error"), ("effect", "Timeout"), ("late", "Timeout")]
-    {
-        text = text.replace(&format!("{phrase} ({error})"), phrase);
-    }
-    text + "."
+/// The description of a run without failures.
+pub(super) const NO_FAILURE: &str = "No task fails.";
+
+/// Returns the failures of a run as a sentence, or `None` if it has none.
+pub(super) fn failures(workflow: &Workflow, run: &Run) -> Option<String> {
+    let all = describe_run(workflow, run, ErrorNames::Specific);
+    (!all.is_empty()).then(|| all.join(", then ") + ".")
 }
 
 fn shortened(title: &str) -> String {

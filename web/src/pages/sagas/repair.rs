@@ -6,6 +6,7 @@ use coordinator_workflow::{
     Ending, Event, Injection, Move, Run, Script, StateId, TaskId, Workflow,
 };
 
+use super::played::{NO_FAILURE, failures};
 use crate::editor::document::Revision;
 
 /// The run of a finding whose fix has been applied.
@@ -22,7 +23,8 @@ pub(super) struct Repair {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Repaired {
     pub(super) run: Run,
-    pub(super) failures: Vec<String>,
+    /// The failures, as a sentence.
+    pub(super) failures: String,
     /// How the run ends, as a sentence.
     pub(super) ending: &'static str,
 }
@@ -45,7 +47,8 @@ impl Repair {
             _ if outcome.is_completed => "With the fix, this run completes.",
             _ => "With the fix, this run leaves nothing half done.",
         };
-        Some(Repaired { failures: run.describe(fixed), run, ending })
+        let failures = failures(fixed, &run).unwrap_or_else(|| NO_FAILURE.into());
+        Some(Repaired { run, failures, ending })
     }
 
     /// Translates the run. An edit renumbers tasks and states, so they are matched by name.

@@ -3,7 +3,10 @@
 use coordinator_engine::analysis::saga_progress::{
     Backward, Forward, Kind, Row, SagaProgress, SagaState,
 };
-use coordinator_protocols::protocol::{Decision, ProcessId};
+use coordinator_protocols::{
+    protocol::{Decision, ProcessId},
+    vocabulary::saga::STEP_FACTS,
+};
 use yew::prelude::*;
 
 use crate::{
@@ -131,7 +134,7 @@ fn service(at: &AtCursor, id: ProcessId) -> Html {
     };
 
     // Omit the facts about saga commands, which the other columns show, and keep the business data.
-    let business = view.status.facts.iter().filter(|fact| !fact.name.starts_with("saga "));
+    let business = view.status.facts.iter().filter(|fact| !STEP_FACTS.contains(&&*fact.name));
 
     html! {
         <>

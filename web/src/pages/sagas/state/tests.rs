@@ -14,6 +14,7 @@ use crate::{
     pages::sagas::{
         check::Problem,
         headline::{self, Tone},
+        played,
     },
     routes::{lab::Opened, saga::Content},
 };
@@ -310,6 +311,15 @@ fn a_side_effect_of_saving_is_announced_instead_of_the_action() {
     state.update(Action::Replace(Draft::unnamed("a\nb")));
     assert_eq!(state.document.notice.as_deref(), Some("The snapshots were deleted."));
     assert_eq!(state.offer, None);
+}
+
+#[test]
+fn the_failures_of_a_run_omit_an_error_that_only_repeats_its_kind() {
+    let state = with_defects(Memory::new());
+    let finding = state.check.machine().unwrap().findings().next().unwrap();
+    let sentence = played::failures(&state.workflow().unwrap(), &finding.run).unwrap();
+    assert!(finding.failures.iter().all(|it| it.contains('(')), "{:?}", finding.failures);
+    assert!(sentence.contains(", then ") && !sentence.contains('('), "{sentence}");
 }
 
 #[test]

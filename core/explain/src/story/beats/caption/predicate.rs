@@ -38,9 +38,15 @@ pub(super) struct Subject<'a> {
 
 /// Returns the words for a message in a sentence.
 pub(super) fn label<'a>(setup: &Setup, name: &'a str) -> Cow<'a, str> {
+    let label = bare_label(setup, name);
+    let is_noun = matches!(setup.saga_message(name), Some(SagaMessage::Receipt(..)));
+    if is_noun { format!("the {label}").into() } else { label }
+}
+
+/// Like [`label`], but without an article.
+fn bare_label<'a>(setup: &Setup, name: &'a str) -> Cow<'a, str> {
     let label = setup.message_label(name);
     match (setup.saga_message(name), setup.paxos_message(name)) {
-        (Some(SagaMessage::Receipt(..)), _) => format!("the {label}").into(),
         (Some(SagaMessage::Reply(..)), _) | (_, Some(_)) if setup.is_shop() => {
             format!("“{label}”").into()
         }
@@ -74,7 +80,7 @@ impl Subject<'_> {
             }
             Action::Receive { name, .. } => format!("receive{s} a copy of {}", label(setup, name)),
             Action::Ignore { name, is_repeat: true } => {
-                format!("ignore{s} the repeated {}", label(setup, name).trim_start_matches("the "))
+                format!("ignore{s} the repeated {}", bare_label(setup, name))
             }
             Action::Ignore { name, .. } => format!("ignore{s} {}", label(setup, name)),
             Action::Log { record, forced } => {
