@@ -4,7 +4,7 @@
 //! when a render removes the field. By then the field's handler knows only the previous run.
 //!
 //! A field that applies its input at `change` therefore has the attribute `data-typing` while it
-//! holds new input, and takes its handler from [`on_change`]. It may get `change` twice.
+//! holds new input, and takes its handler from `on_change`. It may get `change` twice.
 
 use std::{cell::Cell, rc::Rc};
 
