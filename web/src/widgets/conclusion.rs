@@ -40,7 +40,7 @@ pub(crate) struct Look {
     pub(crate) sign: &'static str,
 }
 
-/// What a crash would lead to.
+/// The predicted result of a crash.
 #[derive(Clone, Copy)]
 pub(crate) enum Prospect {
     /// A verb that follows “Would”, such as `block`.
