@@ -55,6 +55,6 @@ pub use format::format;
 pub use nearest::nearest;
 pub use process::{Context, Effect, Emitted, Failure, Input, Node, Note, Outbox, Reason, Work};
 pub use program::Program;
-pub use templates::{TEMPLATES, Template};
+pub use templates::{CommitPoint, PLAYED_TEMPLATES, TEMPLATES, Template};
 pub use value::{Kind, Message, Processes, ProcessesIter, Record, Value};
 pub use writes::{Saving, Write};

@@ -12,6 +12,31 @@ pub struct Template {
     pub source: &'static str,
 }
 
+/// The write that commits a transaction whose coordinator only learns the outcome.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CommitPoint {
+    /// The last participant's prepare record.
+    AllPrepared,
+    /// The first record of the decision.
+    FirstRecord,
+}
+
+/// The templates that also run in Play, with their commit points.
+pub const PLAYED_TEMPLATES: [(Template, CommitPoint); 2] =
+    [(PARALLEL_COMMITS, CommitPoint::AllPrepared), (PERCOLATOR, CommitPoint::FirstRecord)];
+
+const PARALLEL_COMMITS: Template = Template {
+    id: "parallel-commits",
+    name: "Parallel commits",
+    source: include_str!("../templates/parallel-commits.lab"),
+};
+
+const PERCOLATOR: Template = Template {
+    id: "percolator",
+    name: "Percolator",
+    source: include_str!("../templates/percolator.lab"),
+};
+
 /// All templates, introductory ones first. A template whose id ends in `-bug` has a planted bug for
 /// the reader to find.
 pub const TEMPLATES: &[Template] = &[
@@ -56,21 +81,13 @@ pub const TEMPLATES: &[Template] = &[
         name: "Try, confirm, cancel",
         source: include_str!("../templates/tcc.lab"),
     },
-    Template {
-        id: "percolator",
-        name: "Percolator",
-        source: include_str!("../templates/percolator.lab"),
-    },
+    PERCOLATOR,
     Template {
         id: "percolator-bug",
         name: "Percolator, with a bug",
         source: include_str!("../templates/percolator-bug.lab"),
     },
-    Template {
-        id: "parallel-commits",
-        name: "Parallel commits",
-        source: include_str!("../templates/parallel-commits.lab"),
-    },
+    PARALLEL_COMMITS,
     Template {
         id: "parallel-commits-bug",
         name: "Parallel commits, with a bug",

@@ -1,6 +1,7 @@
 //! Analyses of a trace: costs, property verdicts and narration.
 
 pub mod causal_past;
+pub mod commit_point;
 pub mod consequences;
 pub mod costs;
 pub mod doubt;

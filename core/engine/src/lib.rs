@@ -24,7 +24,7 @@ extern crate std;
 // - `heap`, `nearest`, `text_index`, `tla_models`: memory use, spelling, text search, and published specifications as models
 // - `program`, `fault`: what users write, and crashes, lost messages and other faults
 // - `registry`, `event`: the handle of every protocol, and what is observable in a run
-// - `snapshot`, `scenario`: the observable state, and the inputs of a run with their formats
+// - `snapshot`, `leadership`, `scenario`: the observable state, the leaders of replicated groups, and the inputs of a run with their formats
 // - `world`, `trace`: the processes, logs and network, and the record of a run
 // - `simulate`, `analysis`: the simulator, and verdicts, anomalies and costs
 // - `goal`: expressions that say what to search for
@@ -35,6 +35,7 @@ pub mod explore;
 pub mod fault;
 pub mod goal;
 mod heap;
+pub mod leadership;
 mod nearest;
 pub mod program;
 pub mod registry;

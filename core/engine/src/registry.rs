@@ -22,7 +22,8 @@ use coordinator_protocols::{
         MistakeSetting, Options, Process, ProcessSet, Protocol, ProtocolInfo, Role, Runnable,
         Script, Setup, Variant, WORKFLOW, WorkOutcome,
     },
-    quorum_commit, saga_choreographed, saga_orchestrated, three_phase, two_phase,
+    quorum_commit, saga_choreographed, saga_orchestrated, three_phase,
+    two_phase::{self, replicated},
     vocabulary::sheet::Wording,
 };
 
@@ -79,6 +80,7 @@ protocols! {
     three_phase::ThreePhase,
     quorum_commit::QuorumCommit,
     paxos_commit::PaxosCommit,
+    replicated::Replicated,
     saga_orchestrated::SagaOrchestrated,
     saga_choreographed::SagaChoreographed,
     kv::KeyValue,
@@ -91,6 +93,8 @@ protocols! {
 pub fn wording(id: ProtocolId, options: &Options, votes: &[WorkOutcome]) -> Option<Wording> {
     Some(if id.is::<two_phase::TwoPhase>() {
         two_phase::wording(Configuration::of(options), votes)
+    } else if id.is::<replicated::Replicated>() {
+        replicated::wording(Configuration::of(options))
     } else if id.is::<three_phase::ThreePhase>() {
         three_phase::wording(Configuration::of(options))
     } else if id.is::<quorum_commit::QuorumCommit>() {
@@ -143,7 +147,7 @@ impl<P: Runnable> Registered for Of<P> {
 
     fn processes(&self, options: &Options, participants: u8) -> (Code, Configured, Vec<Process>) {
         let config = P::Config::of(options);
-        let configured = Configured::of::<P>(config);
+        let configured = Configured::of::<P>(config).with_groups(P::groups(participants));
         (Code::of::<P>(), configured, P::processes(&config, participants))
     }
 }
@@ -293,6 +297,8 @@ impl ProtocolId {
     pub fn role_states(self, role: Role) -> Option<&'static [&'static str]> {
         if self.is::<two_phase::TwoPhase>() {
             two_phase::role_states(role)
+        } else if self.is::<replicated::Replicated>() {
+            replicated::role_states(role)
         } else if self.is::<three_phase::ThreePhase>() {
             three_phase::role_states(role)
         } else if self.is::<quorum_commit::QuorumCommit>() {
@@ -344,6 +350,8 @@ impl ProtocolId {
 
         if self.is::<two_phase::TwoPhase>() {
             two_phase::leading_costs(&case)
+        } else if self.is::<replicated::Replicated>() {
+            replicated::leading_costs(&case)
         } else if self.is::<three_phase::ThreePhase>() {
             three_phase::leading_costs(&case)
         } else if self.is::<quorum_commit::QuorumCommit>() {

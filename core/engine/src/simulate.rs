@@ -188,7 +188,9 @@ impl<'a> Simulation<'a> {
     /// Returns the trace, and the number of actions that its analysis tried.
     fn run(mut self, scope: Scope) -> (Trace, u64) {
         self.trace.end = self.play();
-        self.analyse(scope)
+        let (mut trace, spent) = self.analyse(scope);
+        trace.add_groups();
+        (trace, spent)
     }
 
     fn analyse(mut self, scope: Scope) -> (Trace, u64) {

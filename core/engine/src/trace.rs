@@ -1,6 +1,6 @@
 //! The recorded events of a run and their causal order.
 
-use alloc::{borrow::Cow, vec::Vec};
+use alloc::{borrow::Cow, boxed::Box, vec::Vec};
 use core::ops::Range;
 
 use coordinator_protocols::{
@@ -18,6 +18,7 @@ use crate::{
 mod cuts;
 mod design;
 mod digest;
+mod groups;
 mod message_names;
 mod occurrences;
 mod waiting;
@@ -71,6 +72,7 @@ pub struct Trace {
     /// The indices of the events that are [asides](crate::world::Observer::see_aside), ascending.
     pub(crate) asides: Vec<usize>,
     design: Option<design::Hidden>,
+    groups: Option<Box<Self>>,
     initial: Snapshot,
     keyframes: Vec<Snapshot>,
 }
@@ -197,6 +199,7 @@ impl Trace {
             citations: Vec::new(),
             asides: Vec::new(),
             design: None,
+            groups: None,
             keyframes: Vec::new(),
             initial,
         }
@@ -213,15 +216,21 @@ impl Trace {
     /// assert_eq!(narrate::step(&trace, 1), "Checkout sends VOTE-REQ to Inventory.");
     /// ```
     #[must_use]
-    pub const fn with_shop_names(mut self) -> Self {
-        self.setup.set_shop(true);
-        self
+    pub const fn with_shop_names(self) -> Self {
+        self.with_names(true)
     }
 
     /// Uses the same display names as another run.
     #[must_use]
-    pub const fn named_like(mut self, other: &Self) -> Self {
-        self.setup.set_shop(other.setup.is_shop());
+    pub const fn named_like(self, other: &Self) -> Self {
+        self.with_names(other.setup.is_shop())
+    }
+
+    const fn with_names(mut self, is_shop: bool) -> Self {
+        self.setup.set_shop(is_shop);
+        if let Some(groups) = &mut self.groups {
+            groups.setup.set_shop(is_shop);
+        }
         self
     }
 
@@ -370,10 +379,7 @@ impl Trace {
         let step = &mut self.steps[step as usize];
         step.causes = causes;
         step.line = line;
-
-        if self.steps.len().is_multiple_of(KEYFRAME_STEPS) {
-            self.store_keyframe();
-        }
+        self.store_keyframe_if_due();
     }
 
     /// Updates the message list from an event, and returns the step that sent the event's message.
@@ -432,7 +438,11 @@ impl Trace {
         }
     }
 
-    fn store_keyframe(&mut self) {
+    fn store_keyframe_if_due(&mut self) {
+        if !self.steps.len().is_multiple_of(KEYFRAME_STEPS) {
+            return;
+        }
+
         let mut snapshot = self.keyframes.last().unwrap_or(&self.initial).clone();
         let end = self.len();
         for step in end - bounded::<u32>(KEYFRAME_STEPS)..end {

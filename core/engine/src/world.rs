@@ -15,7 +15,8 @@ mod stable_log;
 use alloc::vec::Vec;
 
 use coordinator_protocols::protocol::{
-    Context, Effect, Erased, Hooks, Input, MessageInfo, Outbox, ProcessId, Setup, Work, WorkOutcome,
+    Context, Effect, Erased, Hooks, Input, MessageInfo, Outbox, OutcomeStatus, ProcessId, Setup,
+    Status, Work, WorkOutcome,
 };
 
 use crate::{
@@ -27,7 +28,7 @@ use crate::{
 pub use action::{Action, Observer};
 pub use network::{Flight, Network};
 pub use node::{Node, Running};
-pub(crate) use observed::{planned, unobserved};
+pub(crate) use observed::planned;
 use observed::{reveal, wrote};
 pub(crate) use stable_log::OLDEST_COPIES;
 pub use stable_log::StableLog;
@@ -49,7 +50,7 @@ impl<P: Hooks> World<P> {
             Node {
                 running: Some(running),
                 log: StableLog::default(),
-                status: unobserved("IDLE"),
+                status: Status::unobserved("IDLE"),
                 rival: Rival::Absent,
             }
         };
@@ -321,6 +322,10 @@ impl<P: Hooks> World<P> {
         let node = &mut self.nodes[id.index()];
         let Some(running) = &node.running else { return };
         if node.rival != Rival::Waiting || node.status.locks {
+            return;
+        }
+        // A replica that does not lead serves no transaction.
+        if setup.is_replicated() && node.status.outcome_status == OutcomeStatus::NotInvolved {
             return;
         }
 

@@ -15,6 +15,14 @@ impl Setup {
         name.or_else(service).unwrap_or_else(|| self.name(id))
     }
 
+    /// Returns the name to show for the group of a replica, such as `Payment` for `Payment B`. Any
+    /// other process has its own display name.
+    pub fn group_name(&self, id: ProcessId) -> &str {
+        let Some(group) = self.group(id) else { return self.display_name(id) };
+        let in_shop = self.shop_role_of_group(id).filter(|_| self.is_shop());
+        in_shop.map_or(&group.name, |role| role.name)
+    }
+
     /// Returns the display name of the process with this short name. Any other word stays.
     pub fn display_name_of<'a>(&'a self, word: &'a str) -> &'a str {
         self.named(word).map_or(word, |id| self.display_name(id))
@@ -47,7 +55,8 @@ impl Setup {
         self.processes.get(id.index()).map_or("", |process| name(process.role))
     }
 
-    /// Looks up a process by name, ignoring case, or by role if only one process has that role.
+    /// Looks up a process by name, ignoring case, or by role if only one process has that role. The
+    /// name of a group means its first replica.
     pub fn meant_by(&self, word: &str) -> Option<ProcessId> {
         if let Some(exact) = self.named(word) {
             return Some(exact);
@@ -60,11 +69,18 @@ impl Setup {
                 || self.shop_role(*id).is_some_and(|role| role.name.eq_ignore_ascii_case(word))
                 || self.general_store_name(*id).is_some_and(|name| name.eq_ignore_ascii_case(word))
                 || self.role_name(*id) == word
+                || (self.group_of(*id) == *id && self.is_name_of_group(*id, word))
         });
         match (meant.next(), meant.next()) {
             (Some(only), None) => Some(only),
             _ => None,
         }
+    }
+
+    /// Returns whether a word is the short name of a replica's group, or its name in the shop.
+    pub fn is_name_of_group(&self, id: ProcessId, word: &str) -> bool {
+        self.group(id).is_some_and(|group| group.name.eq_ignore_ascii_case(word))
+            || self.shop_role_of_group(id).is_some_and(|role| role.name.eq_ignore_ascii_case(word))
     }
 
     /// Returns the part that a process has in the business example of the run, if it has one.

@@ -13,7 +13,7 @@
 // - `cost`, `family`: published costs, and the properties to check
 // - `info`: the description of a protocol
 // - `program`: the traits for what a user wrote
-// - `self`, `hooks`, `setup`, `erased`, `labels`, `citation`, `compaction`: the state machine and its run.
+// - `self`, `hooks`, `setup`, `groups`, `erased`, `labels`, `citation`, `compaction`: the state machine and its run.
 //   They share a layer, because `Machine`, `Setup` and `Code` name each other in their signatures
 // - `roles`, `refusals`, `read_back`, `broadcast_order`: helpers for protocols and for the code that runs them
 mod assumption;
@@ -24,6 +24,7 @@ mod config;
 mod cost;
 mod erased;
 mod family;
+mod groups;
 mod hooks;
 mod info;
 mod labels;
@@ -59,6 +60,7 @@ pub use erased::{AnyMessage, AnyNode, AnyRecord, Code, Erased};
 pub use family::{
     ANOMALIES, DESIGN_RULES, DURABLE, Ended, FamilyInfo, PropertyInfo, ProtocolFamily,
 };
+pub use groups::Group;
 pub use hooks::{Hooks, Positions, Runnable};
 pub use info::{CUSTOM, ProtocolInfo, Variant, WORKFLOW, WorkOutcomeInfo, states};
 pub use labels::{MessageInfo, RecordInfo};
@@ -333,6 +335,13 @@ impl<M: Machine> Outbox<M> {
     pub fn drain(&mut self) -> impl Iterator<Item = Effect<M::Message, M::Record>> + '_ {
         self.citations.clear();
         self.effects.drain(..)
+    }
+}
+
+impl<M, R> Effect<M, R> {
+    /// Returns whether the effect is a step of its own, unlike a timer or a note.
+    pub(crate) const fn takes_time(&self) -> bool {
+        !matches!(self, Self::Arm(_) | Self::Disarm(_) | Self::Note(_))
     }
 }
 

@@ -11,8 +11,8 @@
 //!   for commits initiated by a participant, and for the actions of the paper's TLA+ module
 //!   `TwoPhase`.
 //! - **XA**: X/Open, "Distributed Transaction Processing: The XA Specification", 1991, for resource
-//!   managers that never ask for the decision, and for the error that they return for an unknown
-//!   transaction.
+//!   managers that never ask for the decision, for the error that they return for an unknown
+//!   transaction, and for the recovery scan (3.6).
 //!
 //! ```text
 //! coordinator  WAIT -> COMMIT | ABORT -> END             (INITIAL -> WAIT if a participant initiates)
@@ -21,7 +21,8 @@
 //! ```
 //!
 //! `coordinator.rs` and `participant.rs` each begin with a `match` that has one arm per rule.
-//! `mistakes.rs` overrides rules for the known mistakes. The actions of GL06's module correspond to
+//! `scan.rs` has the rules of XA's recovery scan, `mistakes.rs` overrides rules for the known
+//! mistakes, and [`replicated`] runs the rules in groups of replicas. The actions of GL06's module correspond to
 //! these methods:
 //!
 //! | `TwoPhase` | coordinator | participant |
@@ -34,7 +35,8 @@
 //! The module itself is `tla_models::TwoPhase`.
 //! `tests/protocols/conformance/refinement.rs` checks that every step, in every schedule within a
 //! fault budget, is one of these actions or a stuttering step. In that test, participants in doubt
-//! ask only the coordinator, because cooperative termination has a rule that the module lacks.
+//! ask only the coordinator, because cooperative termination and the scan have rules that the module
+//! lacks.
 //!
 //! **Costs.** With N participants and a separate coordinator, a commit takes 4N messages, including
 //! final ACKs, and 2N+1 forced writes. Presumed commit reduces this to 3N messages and N+2 forced
@@ -50,6 +52,8 @@ mod info;
 mod mistakes;
 mod options;
 mod participant;
+pub mod replicated;
+mod scan;
 mod sheet;
 
 use alloc::{borrow::Cow, vec::Vec};
@@ -93,6 +97,14 @@ pub enum Message {
     Inquiry,
     /// An error: the sender does not know the transaction, like XA's `XAER_NOTA`.
     Unknown,
+    /// A request for the state of a participant's branch, like XA's `xa_recover`.
+    Recover,
+    /// The sender's branch is prepared.
+    Prepared,
+    /// The sender's branch may still prepare.
+    Active,
+    /// The sender's branch has ended.
+    Finished,
 }
 
 /// The log records of the protocol.
@@ -127,6 +139,8 @@ timers! {
         Decision: "the decision", 1;
         /// A restarted participant waits for its log recovery to finish.
         Recovery: "the end of its recovery", 1;
+        /// The coordinator waits until its next recovery scan is due.
+        Scan: "its next scan", 2;
     }
 }
 
@@ -191,6 +205,10 @@ impl MessageInfo for Message {
             Self::Ack => "ACK",
             Self::Inquiry => "INQUIRY",
             Self::Unknown => "UNKNOWN",
+            Self::Recover => "RECOVER",
+            Self::Prepared => "PREPARED",
+            Self::Active => "ACTIVE",
+            Self::Finished => "FINISHED",
         })
     }
 
@@ -200,7 +218,12 @@ impl MessageInfo for Message {
             Self::VoteRequest | Self::Yes | Self::No | Self::Read => Phase::Voting,
             Self::Commit | Self::Abort => Phase::Decision,
             Self::Ack => Phase::Acknowledgement,
-            Self::Inquiry | Self::Unknown => Phase::Recovery,
+            Self::Inquiry
+            | Self::Unknown
+            | Self::Recover
+            | Self::Prepared
+            | Self::Active
+            | Self::Finished => Phase::Recovery,
         }
     }
 
@@ -215,7 +238,11 @@ impl MessageInfo for Message {
             | Self::Abort
             | Self::Ack
             | Self::Inquiry
-            | Self::Unknown => None,
+            | Self::Unknown
+            | Self::Recover
+            | Self::Prepared
+            | Self::Active
+            | Self::Finished => None,
         }
     }
 }

@@ -10,6 +10,7 @@
 pub mod commit;
 pub mod names;
 pub mod paxos;
+pub mod replication;
 pub mod saga;
 pub mod sheet;
 pub mod store;
@@ -26,9 +27,10 @@ impl Setup {
     pub fn message_label<'a>(&self, name: &'a str) -> Cow<'a, str> {
         let saga = || Some(self.saga_message(name)?.label(self));
         let paxos = || Some(self.paxos_message(name)?.label());
+        let replica = || Some(self.replica_message(name)?.label());
         let label = self
             .is_shop()
-            .then(|| saga().or_else(paxos).or_else(|| store::label(self, name)))
+            .then(|| saga().or_else(paxos).or_else(replica).or_else(|| store::label(self, name)))
             .flatten();
         label.map_or(Cow::Borrowed(name), Cow::Owned)
     }

@@ -117,7 +117,7 @@ fn every_mistake_fails_for_its_own_reason_without_its_run() {
         assert!(report.check.search.sentence.starts_with(&cause), "{}: {report:?}", entry.id);
         count += 1;
     }
-    assert!(count >= 35, "{count}");
+    assert!(count >= 39, "{count}");
 }
 
 #[test]

@@ -22,6 +22,7 @@ mod protocol;
 mod reductions;
 mod refinement;
 mod regressions;
+mod replicated;
 mod role_states;
 mod schedule;
 #[path = "../../oracles/second_opinion/lib.rs"]

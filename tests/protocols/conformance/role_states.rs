@@ -16,7 +16,8 @@ fn each_role_has_exactly_the_listed_states_in_simulations() {
     let mut seen = BTreeMap::<_, BTreeSet<String>>::new();
     let library = LIBRARY.iter().map(Entry::scenario).filter(|run| run.is_built_in());
     let initiated = Scenario::from_text("protocol: 3pc\ninitiator: participant").unwrap();
-    for scenario in library.chain([initiated]) {
+    let re_elected = "protocol: 2pc-replicated\nat tick 1: crash Ca\nat tick 2: recover Ca";
+    for scenario in library.chain([initiated, Scenario::from_text(re_elected).unwrap()]) {
         let batch = Batch::new(&scenario, rates, Convention::RStar).unwrap();
         for trace in (0..4).map(|seed| batch.run(seed)).chain([simulate(&scenario)]) {
             for event in &trace.events {

@@ -25,6 +25,7 @@ mod patience;
 mod paxos_commit;
 mod readers;
 mod repairs;
+mod replication;
 mod rule_sheets;
 mod sagas;
 mod sentences;

@@ -36,7 +36,15 @@ fn check_tally(trace: &Trace, id: ProcessId, cursor: u32, view: &ProcessView, pl
     if !view.up {
         return assert_eq!(tally, None, "a crash erases the tally of {place}");
     }
-    if view.plan.iter().any(|effect| matches!(effect, Planned::Write { .. })) {
+    let timers = &trace.scenario.info().timers;
+    let awaits = |what| view.timers.iter().any(|it| timers[usize::from(it.kind)].awaits == what);
+    // A leader's write lasts until a follower has it too.
+    let is_writing = |effect: &Planned| match effect {
+        Planned::Write { .. } => true,
+        Planned::Send { name, .. } => name.starts_with("STORE("),
+        Planned::Work(_) => false,
+    };
+    if view.plan.iter().any(is_writing) || awaits("a follower") {
         return;
     }
 
@@ -45,15 +53,13 @@ fn check_tally(trace: &Trace, id: ProcessId, cursor: u32, view: &ProcessView, pl
         assert_eq!(fact.value, FactValue::Processes(missing), "{place}");
     }
 
-    let timers = &trace.scenario.info().timers;
-    let awaits_votes =
-        view.timers.iter().any(|timer| timers[usize::from(timer.kind)].awaits == "votes");
-    assert!(tally.is_some() || !awaits_votes || view.status.state != "WAIT", "{place}");
+    assert!(tally.is_some() || !awaits("votes") || view.status.state != "WAIT", "{place}");
 
     let Some(tally) = tally else { return };
     let inbox = inbox(trace, id, cursor);
     let senders = |counts: fn(Option<WorkOutcome>) -> bool| -> ProcessSet {
-        inbox.iter().filter(|message| counts(message.vote)).map(|message| message.from).collect()
+        let counted = inbox.iter().filter(|message| counts(message.vote));
+        counted.map(|message| trace.setup.group_of(message.from)).collect()
     };
 
     assert!(tally.answered.intersection(tally.missing).is_empty(), "{place}");
@@ -67,7 +73,7 @@ fn check_tally(trace: &Trace, id: ProcessId, cursor: u32, view: &ProcessView, pl
     // A slot fills only in the step that delivers a message from its process.
     if let Some(before) = trace.waiting(id, cursor - 1).tally {
         let last = inbox.iter().filter(|message| message.fate == Fate::Received(cursor - 1));
-        let sender = last.map(|message| message.from).collect();
+        let sender = last.map(|message| trace.setup.group_of(message.from)).collect();
         assert!(tally.answered.without(before.answered).without(sender).is_empty(), "{place}");
     }
 }

@@ -64,8 +64,13 @@ fn links_are_short() {
     for entry in LIBRARY {
         let scenario = entry.scenario();
         let check = Some(simulate(&scenario).digest());
-        let limit =
-            if scenario.program.is_some() || scenario.workload.is_some() { 1_200 } else { 200 };
+        let limit = match &scenario.program {
+            // The link has the template's source, so that it outlives a change of the template.
+            Some(program) if program.lab().is_some() => 2_500,
+            Some(_) => 1_200,
+            None if scenario.workload.is_some() => 1_200,
+            None => 200,
+        };
         let code = Link { check, cursor: Some(30), ..Link::new(scenario) }.code();
         assert!(code.len() < limit, "{} takes {} characters", entry.id, code.len());
     }

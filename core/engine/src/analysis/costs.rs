@@ -79,6 +79,10 @@ impl MeasuredCosts {
             for event in trace.events_of(step) {
                 counter.observe(event, at);
             }
+            // A replicated group holds its locks once, whatever a deposed leader believes.
+            for event in trace.of_groups().events_of(step) {
+                counter.observe_status(event, at);
+            }
         }
         counter.close(cursor)
     }
@@ -148,15 +152,19 @@ impl<'a> Counter<'a> {
             Event::Wrote { process, purpose, forced, .. } => {
                 self.wrote(*process, *purpose, *forced);
             }
-            Event::Changed { process, status, .. } => {
-                self.set_status(*process, Some(status), at);
-                self.settle(*process, status.outcome_status);
-            }
-            Event::Crashed { process, .. } => self.set_status(*process, None, at),
+            Event::Changed { process, status, .. } => self.settle(*process, status.outcome_status),
             Event::Recovered { process } => {
                 self.woken.insert(*process);
             }
             Event::Noted { process, note } => self.provisional.hear(*process, *note, at),
+            _ => {}
+        }
+    }
+
+    fn observe_status(&mut self, event: &Event, at: Tick) {
+        match event {
+            Event::Changed { process, status, .. } => self.set_status(*process, Some(status), at),
+            Event::Crashed { process, .. } => self.set_status(*process, None, at),
             _ => {}
         }
     }
@@ -204,7 +212,10 @@ impl<'a> Counter<'a> {
             }
             // A process that restarts with an empty log is not involved, but has not learned the
             // outcome.
-            OutcomeStatus::NotInvolved if !self.woken.contains(process) => {
+            // Nor has a follower, which may yet lead.
+            OutcomeStatus::NotInvolved
+                if !self.woken.contains(process) && !self.trace.setup.is_replicated() =>
+            {
                 let role = self.trace.setup.processes[process.index()].role;
                 if role == Role::Participant && depth == (0, 0) {
                     self.latecomers.insert(process);
@@ -227,7 +238,8 @@ impl<'a> Counter<'a> {
     }
 
     fn wrote(&mut self, process: ProcessId, purpose: Purpose, forced: bool) {
-        let leads = self.trace.setup.processes[process.index()].role.leads();
+        let setup = &self.trace.setup;
+        let leads = setup.processes[setup.group_of(process).index()].role.leads();
         let counted = self.convention.counts(purpose, leads);
         let phase = purpose.phase();
         if forced && counted {

@@ -3,9 +3,13 @@
 
 use alloc::{format, string::String, vec, vec::Vec};
 
-use coordinator_protocols::protocol::{OutcomeStatus, ProcessId, ProcessSet, Purpose};
+use coordinator_protocols::protocol::{OutcomeStatus, ProcessId, ProcessSet, Purpose, Setup};
 
-use crate::{event::Event, snapshot::ProcessView, trace::Trace};
+use crate::{
+    event::Event,
+    snapshot::{ProcessView, Snapshot},
+    trace::Trace,
+};
 
 /// Returns sentences about the processes that are blocked after `cursor` steps, if any.
 ///
@@ -23,12 +27,11 @@ pub fn details(trace: &Trace, cursor: u32) -> Vec<String> {
         return vec![];
     }
 
+    // The log of a group's leader does not show whether a record is chosen.
+    let has_groups = trace.setup.is_replicated();
+    let trace = trace.of_groups();
     let setup = &trace.setup;
     let now = trace.snapshot(cursor);
-    let processes_where = |wanted: &dyn Fn(&ProcessView) -> bool| -> ProcessSet {
-        let wanted = setup.ids().zip(&now.processes).filter(|(_, process)| wanted(process));
-        wanted.map(|(id, _)| id).collect()
-    };
 
     let since: Vec<String> = blocked
         .into_iter()
@@ -49,14 +52,26 @@ pub fn details(trace: &Trace, cursor: u32) -> Vec<String> {
         sentences.push(format!("{} {verb}.", setup.display_names(locked)));
     }
 
+    sentences.extend(knowledge(setup, &now, has_groups));
+    sentences
+}
+
+/// Says who knows the outcome.
+fn knowledge(setup: &Setup, now: &Snapshot, has_groups: bool) -> Vec<String> {
+    let processes_where = |wanted: &dyn Fn(&ProcessView) -> bool| -> ProcessSet {
+        let wanted = setup.ids().zip(&now.processes).filter(|(_, process)| wanted(process));
+        wanted.map(|(id, _)| id).collect()
+    };
+
     let decided =
         |process: &ProcessView| matches!(process.status.outcome_status, OutcomeStatus::Decided(_));
     let remembers = |process: &ProcessView| {
         process.log.iter().any(|record| record.stable && record.purpose == Purpose::Decision)
     };
     let up = processes_where(&|process| process.up && decided(process));
-    let down = processes_where(&|process| !process.up && remembers(process));
+    let down = processes_where(&|process| !has_groups && !process.up && remembers(process));
 
+    let mut sentences = Vec::new();
     let verb_for = |set: ProcessSet, one, many| if set.len() == 1 { one } else { many };
     if !up.is_empty() {
         sentences.push(format!(
@@ -74,7 +89,11 @@ pub fn details(trace: &Trace, cursor: u32) -> Vec<String> {
         sentences.push(format!("{} {verb}.", setup.display_names(down)));
     }
     if up.is_empty() && down.is_empty() {
-        sentences.push("No process knows the outcome, and no log records it.".into());
+        sentences.push(String::from(if has_groups {
+            "No group has a leader that knows the outcome."
+        } else {
+            "No process knows the outcome, and no log records it."
+        }));
     }
 
     sentences

@@ -11,7 +11,7 @@ use coordinator_protocols::{
 };
 
 use super::{
-    shortage::{Shortage, has_site_quorums, majority, peers, reachable},
+    shortage::{Shortage, has_site_quorums, majority, peers, quorate, reachable},
     stored_votes::StoredVotes,
     verdict::Bound,
 };
@@ -57,6 +57,10 @@ impl Help {
     pub fn all(trace: &Trace, cursor: u32, blocked: ProcessSet) -> Vec<Self> {
         let is_spent = has_site_quorums(&trace.scenario) && Bound::reached(trace, cursor).is_some();
         let moment = Moment { trace, cursor, now: trace.snapshot(cursor), is_spent };
+        if trace.setup.is_replicated() {
+            return moment.between_groups(blocked).into_iter().collect();
+        }
+
         let mut all = Vec::new();
         let mut rest = blocked;
         while let Some(first) = rest.into_iter().next() {
@@ -90,7 +94,7 @@ impl Help {
 
     /// Returns a sentence without its full stop.
     pub fn words(self, trace: &Trace) -> String {
-        let setup = &trace.setup;
+        let setup = &trace.of_groups().setup;
         let who = setup.display_names(self.helpers);
         let agree = |one, many| if self.helpers.len() == 1 { one } else { many };
         let offer = match self.means {
@@ -186,6 +190,36 @@ impl Moment<'_> {
             helpers,
             waiting,
             is_indirect: waiting.into_iter().any(is_apart),
+            asked,
+        })
+    }
+
+    /// Returns the replicated participants that know the outcome, and the blocked ones that could
+    /// hear and store it.
+    fn between_groups(&self, blocked: ProcessSet) -> Option<Help> {
+        let (setup, now) = (&self.trace.setup, &self.now);
+        let groups = self.trace.of_groups().snapshot(self.cursor);
+        let leadership = self.trace.leadership(self.cursor);
+        let is_near = |waiting: ProcessId, helper: ProcessId| {
+            let leader = leadership.leader_of(helper);
+            let mut own = quorate(setup, now, waiting).into_iter();
+            leader.is_some_and(|leader| own.any(|id| peers(setup, now, id).contains(leader)))
+        };
+        let knows = |id: &ProcessId| {
+            let status = groups.status(*id).map(|status| status.outcome_status);
+            matches!(status, Some(OutcomeStatus::Decided(_)))
+        };
+
+        let knowing: ProcessSet = setup.workers().into_iter().filter(knows).collect();
+        let helps = |waiting| knowing.into_iter().filter(move |id| is_near(waiting, *id));
+        let helpers: ProcessSet = blocked.into_iter().flat_map(helps).collect();
+        let waiting = blocked.into_iter().filter(|id| helps(*id).next().is_some()).collect();
+        let asked = setup.leaders();
+        (!helpers.is_empty()).then_some(Help {
+            means: Means::Knows,
+            helpers,
+            waiting,
+            is_indirect: false,
             asked,
         })
     }

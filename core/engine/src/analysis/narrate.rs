@@ -29,7 +29,7 @@ use crate::{
     trace::{Cut, End, Refused, Trace},
 };
 pub use counted::Counted;
-pub use timers::{awaited_in, timeout_in};
+pub use timers::{awaited_in, starts_scan, timeout_in};
 
 /// Returns a qualification for a partition whose sides share a machine, or else an empty string.
 pub fn local_exception(setup: &Setup, from: ProcessSet, to: ProcessSet) -> &'static str {
@@ -119,6 +119,10 @@ pub fn sentence(trace: &Trace, event: &Event) -> Option<String> {
         Event::Noted { process, note: Note::Broken { line, column, why } } => {
             format!("{} fails{}", name(process), failure(trace, *process, (*line, *column), why))
         }
+        Event::Noted { process, note: Note::Leads { term } } => {
+            format!("{} now leads its group, in term {term}", name(process))
+        }
+        Event::Noted { process, note: Note::StepsDown } => format!("{} steps down", name(process)),
         Event::Noted { note, .. } if trace.scenario.info().family.info().has_steps => {
             return saga::noted(trace, *note);
         }

@@ -298,6 +298,8 @@ fn apply_note(views: &mut [SagaProgress], note: Note) {
             }
         }
         Note::Keeps
+        | Note::Leads { .. }
+        | Note::StepsDown
         | Note::Forgot { .. }
         | Note::Marked { .. }
         | Note::Unmarked { .. }

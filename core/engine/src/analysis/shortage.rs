@@ -17,6 +17,10 @@ pub enum Shortage {
     /// The best-connected leader that the process reaches, or else the process itself, reaches only
     /// `reached` acceptors.
     Acceptors { leader: Option<ProcessId>, reached: u32 },
+    /// No two running replicas of this group can reach each other.
+    Replicas(ProcessId),
+    /// The majorities of this participant's group and of the coordinator's cannot reach each other.
+    Apart(ProcessId),
     /// Q3PC: a majority is connected, but its states allow neither outcome a quorum.
     Conflict { pre_committed: ProcessSet, pre_aborted: ProcessSet },
 }
@@ -55,14 +59,37 @@ pub fn reachable(setup: &Setup, now: &Snapshot, first: ProcessId) -> ProcessSet 
     group
 }
 
+/// Returns the running replicas of a group that can exchange messages with a majority of it.
+pub fn quorate(setup: &Setup, now: &Snapshot, group: ProcessId) -> ProcessSet {
+    let replicas = setup.replicas_of(group);
+    let is_quorate = |id: &ProcessId| {
+        let reached = peers(setup, now, *id).intersection(replicas);
+        reached.contains(*id) && reached.len() >= majority(replicas.len())
+    };
+    replicas.into_iter().filter(is_quorate).collect()
+}
+
 impl Shortage {
     /// Returns what the blocked process `id` lacks, or `None` if it has a usable quorum or its
     /// protocol needs none.
     pub fn of(trace: &Trace, now: &Snapshot, id: ProcessId) -> Option<Self> {
+        if trace.setup.is_replicated() {
+            return Self::of_groups(&trace.setup, now, id);
+        }
         if StoredVotes::applies(&trace.setup) {
             return Self::of_acceptors(&trace.setup, now, id);
         }
         has_site_quorums(&trace.scenario).then(|| Self::of_sites(trace, now, id))?
+    }
+
+    fn of_groups(setup: &Setup, now: &Snapshot, id: ProcessId) -> Option<Self> {
+        let coordinator = setup.leaders().into_iter().next()?;
+        let [own, other] = [id, coordinator].map(|group| quorate(setup, now, group));
+        if other.is_empty() || own.is_empty() {
+            return Some(Self::Replicas(if own.is_empty() { id } else { coordinator }));
+        }
+        let is_apart = |id| peers(setup, now, id).intersection(other).is_empty();
+        own.into_iter().all(is_apart).then_some(Self::Apart(id))
     }
 
     fn of_acceptors(setup: &Setup, now: &Snapshot, id: ProcessId) -> Option<Self> {

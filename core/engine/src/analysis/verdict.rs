@@ -274,7 +274,8 @@ impl Verdict {
     }
 }
 
-/// Formats a set as the subject of a clause, followed by the matching verb.
+/// Formats a set of processes or groups as the subject of a clause, followed by the matching verb.
 fn subject(trace: &Trace, set: ProcessSet, one: &str, many: &str) -> String {
-    format!("{} {}", trace.setup.display_names(set), if set.len() == 1 { one } else { many })
+    let names = trace.of_groups().setup.display_names(set);
+    format!("{names} {}", if set.len() == 1 { one } else { many })
 }

@@ -102,8 +102,9 @@ impl FaultClass {
     /// If `row` does not describe a valid protocol variant. All built-in rows are valid.
     pub fn queries(self, row: &Row, goal: Goal, limits: Limits) -> Vec<Query> {
         let goal = if goal == Goal::Violated { Goal::Safety } else { goal };
-        let query = |(participants, budget, timing)| {
-            Query::new(row.scenario(participants))
+        let query = |(participants, budget, timing): search_bounds::Case| {
+            let query = Query::new(row.scenario(participants));
+            Query { elects_early: budget == Budget::ELECTION, ..query }
                 .with_goal(search_bounds::goal(row, self, &goal))
                 .with_budget(budget)
                 .with_timing(timing)
@@ -157,12 +158,13 @@ impl Row {
     }
 
     /// Returns the unbounded query that proves the safety of every cell at once, if the protocol is
-    /// known to be safe under every class.
+    /// known to be safe under every class. Replicated groups have too many states for a proof.
     ///
     /// # Panics
     /// If the row does not describe a valid protocol variant.
     pub fn proof(&self, limits: Limits) -> Option<Query> {
-        self.published.iter().all(|it| it.safe).then(|| {
+        let is_safe = self.published.iter().all(|it| it.safe);
+        (is_safe && self.extent != SearchBounds::Groups).then(|| {
             Query::new(self.scenario(self.participants.max(search_bounds::REALISTIC)))
                 .with_budget(Budget { unbounded: true, all_votes: true, ..Budget::NONE })
                 .with_goal(Goal::Safety)
@@ -238,4 +240,11 @@ pub const ROWS: &[Row] = &[
     ballots("paxos-commit-replicated", [SN, SN, S, SN, SB, S, S]),
     // A participant never asks, so one lost ABORT blocks it.
     row("xa", [SN, SB, SB, SB, SB, S, SB]),
+    row("xa-scan", [SN, SB, SB, SN, SB, SN, SB]),
+    // Progress needs a connected majority in every group. One crash allows that; a partition may not.
+    Row {
+        participants: 1,
+        extent: SearchBounds::Groups,
+        ..row("2pc-replicated", [SN, SN, SN, SN, SB, S, S])
+    },
 ];

@@ -455,6 +455,7 @@ impl FullCheck {
             scenario: refused.unwrap_or(case),
             trusts_timer_lengths: is_reliable && !row.disturbs_network(),
             tries_every_order: row.tries_every_order,
+            elects_early: row == plan::EARLY_ELECTION,
             ..self.query.clone()
         }
         .with_budget(Budget { all_votes, ..row.faults })

@@ -45,6 +45,9 @@ pub struct Query {
     /// Whether a crash may interrupt a broadcast in any order of its receivers, even if the goal is
     /// no [condition](Target::is_condition). A `Job` sets this for a single search.
     pub tries_every_order: bool,
+    /// Whether only the timers of followers' probes may fire after the first timeout. With
+    /// [`Budget::ELECTION`], that makes one group replace a leader that is still running.
+    pub elects_early: bool,
 }
 
 /// An assumption about when timers may fire.
@@ -395,6 +398,18 @@ impl Query {
             && self.timing == Timing::Synchronous
             && !self.budget.unbounded
             && !self.scenario.is_built_in()
+    }
+
+    /// Returns whether a timer fires only after every consequence of the previous timeout, as it does
+    /// in a synchronous search of replicated groups.
+    pub fn separates_timeouts(&self) -> bool {
+        self.timing == Timing::Synchronous && !self.budget.unbounded && self.scenario.has_replicas()
+    }
+
+    /// Returns whether replicated groups take turns from the start, and not only after a repair.
+    pub fn always_takes_turns(&self) -> bool {
+        self.scenario.has_replicas()
+            && (self.timing == Timing::Asynchronous || self.scenario.votes.len() > 1)
     }
 
     /// Returns whether a timer lets the processes that it awaits time out first, given the faults

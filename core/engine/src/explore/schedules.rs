@@ -33,6 +33,7 @@ mod searched;
 mod successors;
 mod symmetry;
 mod timing;
+mod turns;
 mod undeliverable;
 
 use alloc::{boxed::Box, vec::Vec};
@@ -124,6 +125,7 @@ impl Recipe {
 }
 
 /// The model of all schedules that a query allows.
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(super) struct Schedules {
     setup: Setup,
     query: Query,
@@ -153,6 +155,8 @@ pub(super) struct Schedules {
     /// Every cut that the budget allows.
     cuts: Vec<cuts::Cut>,
     pub(super) offer: Offer,
+    /// Whether some schedules of replicated groups are [left out](turns).
+    pub(super) takes_turns: bool,
     /// Faults that are left out, each with the state of its process.
     left_out: Vec<(ScheduleStep, u32)>,
     /// A buffer for the successors of a state, which avoids allocations for each one.
@@ -246,6 +250,7 @@ impl Schedules {
             machines: setup.ids().map(|id| setup.on_host_of(id)).collect(),
             cuts: cuts::possible(&setup, &query.budget),
             offer: Offer::All,
+            takes_turns: setup.is_replicated(),
             covered: target.covered(&target.monitor(&query.scenario, &setup)),
             copies: Copies::capped(if timer_rule == timing::TimerRule::Due {
                 MAX_COPIES

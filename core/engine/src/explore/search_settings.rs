@@ -135,6 +135,7 @@ impl SearchSettings {
             method: Method::default(),
             is_large: false,
             tries_every_order: false,
+            elects_early: false,
             judges_script: false,
         }
     }

@@ -214,6 +214,10 @@ impl Strategy {
     }
 
     fn tabulate(&mut self) {
+        // The tables pair every state with every message, and replicas have too many of both.
+        if self.query.scenario.has_replicas() {
+            return self.use_tables(Err(QueryLimit::Tables));
+        }
         let recipe = Recipe::exact(&self.query.scenario);
         let tabulation = Tabulation::new(&self.query, &recipe, self.reached.clone());
         self.helper = Helper::Tabulating(Box::new(tabulation));

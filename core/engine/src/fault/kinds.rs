@@ -281,6 +281,10 @@ impl Budget {
         unbounded: false,
     };
 
+    /// The timeouts of one election in a replicated group: a retry or a follower's wait, and then the
+    /// probes of both followers.
+    pub const ELECTION: Self = Self { timeouts: Some(3), ..Self::NONE };
+
     /// Returns the limit for a kind, or 0 if the kind is not budgeted.
     pub const fn count(&self, kind: FaultKind) -> u8 {
         let mut copy = *self;

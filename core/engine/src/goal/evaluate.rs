@@ -24,8 +24,18 @@ use crate::{
 pub(crate) trait StateView {
     /// Returns the processes.
     fn setup(&self) -> &Setup;
+    /// Returns the observations so far.
+    fn monitor(&self) -> &Monitor;
     /// Returns the status of a process, or `None` if it is down.
-    fn status(&self, id: ProcessId) -> Option<&Status>;
+    fn own_status(&self, id: ProcessId) -> Option<&Status>;
+    /// Like [`Self::own_status`], but a replica has the status of its group.
+    fn status(&self, id: ProcessId) -> Option<&Status> {
+        let setup = self.setup();
+        match self.monitor().leadership(setup) {
+            Some(leadership) => self.own_status(leadership.leader_of(setup.group_of(id))?),
+            None => self.own_status(id),
+        }
+    }
     /// Returns the processes that have ever made this decision, including those that are down.
     fn deciders(&self, decision: Decision) -> ProcessSet;
     /// Returns the processes that are blocked.
@@ -81,7 +91,11 @@ impl StateView for TraceState<'_> {
         &self.trace.setup
     }
 
-    fn status(&self, id: ProcessId) -> Option<&Status> {
+    fn monitor(&self) -> &Monitor {
+        &self.monitor
+    }
+
+    fn own_status(&self, id: ProcessId) -> Option<&Status> {
         self.snapshot.status(id)
     }
 
@@ -263,7 +277,9 @@ impl Atom {
             }
             Self::Is(predicate, ids) => ids.iter().all(|id| predicate.holds(state, *id)),
             Self::Decided(decision, None) => !state.deciders(*decision).is_empty(),
-            Self::Decided(decision, Some(id)) => state.deciders(*decision).contains(*id),
+            Self::Decided(decision, Some(id)) => {
+                state.deciders(*decision).contains(state.setup().group_of(*id))
+            }
             Self::State(id, name) => state.status(*id).is_some_and(|status| status.state == *name),
             Self::Violated(None) => state.is_violated(),
             Self::Holds(_) | Self::Violated(Some(_)) | Self::Compare(..) => return None,
@@ -275,10 +291,10 @@ impl Predicate {
     fn holds(self, state: &impl StateView, id: ProcessId) -> bool {
         let status = state.status(id);
         match self {
-            Self::Blocked => state.blocked().contains(id),
+            Self::Blocked => state.blocked().contains(state.setup().group_of(id)),
             Self::InDoubt => status.is_some_and(|it| it.outcome_status == OutcomeStatus::InDoubt),
-            Self::Up => status.is_some(),
-            Self::Down => status.is_none(),
+            Self::Up => state.own_status(id).is_some(),
+            Self::Down => state.own_status(id).is_none(),
             Self::Locks => status.is_some_and(|it| it.locks),
             Self::Knows => {
                 status.is_some_and(|it| matches!(it.outcome_status, OutcomeStatus::Decided(_)))

@@ -10,6 +10,7 @@ use super::{Expression, MAX_ATOMS, MAX_DEPTH, MAX_LENGTH, Number, TraceCursor};
 use crate::{
     analysis::verdict::{Anomaly, Promise, Ruling, Verdict},
     program::Program,
+    program::SetupExt,
     scenario::{self, Draft, LIBRARY, Scenario},
     simulate::simulate,
 };
@@ -49,7 +50,9 @@ fn a_decision_that_a_process_lost_in_a_crash_is_still_one() {
         let run = entry.scenario();
         let trace = simulate(&run);
         let verdict = Verdict::at(&trace, trace.len());
-        for (id, decided) in trace.setup.ids().zip(&verdict.decisions) {
+        for id in trace.setup.ids() {
+            // A replica stands for its group.
+            let decided = &verdict.decisions[trace.setup.group_of(id).index()];
             for decision in [Decision::Commit, Decision::Abort] {
                 let text = format!("decided({}) by {}", decision.name(), trace.setup.name(id));
                 let goal = Expression::parse(&text, &run).expect(&text);
@@ -72,7 +75,9 @@ fn every_property_has_its_id_and_its_ruling() {
         let ids: Vec<_> = verdict.properties.iter().map(|it| it.id).collect();
         let mut known: Vec<_> =
             run.info().family.info().properties.iter().map(|it| it.id.code()).collect();
-        if run.program.is_some() {
+        if trace.setup.lab().is_some() {
+            known.insert(0, "RUNS");
+        } else if run.program.is_some() {
             known = ["S1", "S2", "S5"].into();
             assert!(Expression::parse("violated(S3)", &run).is_err(), "a workflow has no S3");
         }

@@ -14,6 +14,7 @@ use super::{ANY_PROGRAM, Content, Program, RunKind, STEPS};
 /// that plays no Lab source does not link the evaluator.
 pub struct LabSource {
     pub(super) program: lab::Program,
+    commit_point: Option<lab::CommitPoint>,
     pub(super) last_resource: fn(&lab::Program, &lab::Context) -> Option<u8>,
     pub(super) attempt_horizon: fn(&lab::Program, u8, u8) -> u8,
 }
@@ -32,6 +33,13 @@ impl Content for LabSource {
     }
 }
 
+/// Returns the template with this source, if it runs in Play.
+fn played(source: &str) -> Option<&'static (lab::Template, lab::CommitPoint)> {
+    lab::PLAYED_TEMPLATES
+        .iter()
+        .find(|(template, _)| template.source.trim_end() == source.trim_end())
+}
+
 /// The number of acceptors in a program that declares them: enough to tolerate one crash.
 pub(super) const ACCEPTORS: u8 = 3;
 
@@ -47,11 +55,22 @@ impl Program {
     pub fn of_lab(program: lab::Program) -> Self {
         let info = info(&program);
         let source = LabSource {
+            commit_point: played(program.source()).map(|(_, point)| *point),
             program,
             last_resource: lab::Program::last_resource,
             attempt_horizon: lab::Program::attempt_horizon,
         };
         Self::new(ProgramKind::Lab, info, source)
+    }
+
+    /// Parses a source, if it is that of a template which runs in Play.
+    pub(crate) fn read_template(text: &str) -> Option<Self> {
+        Self::parse_stored(played(text)?.0.source).ok()
+    }
+
+    /// Returns the commit point, if the program is an unchanged template that has a known one.
+    pub fn commit_point(&self) -> Option<lab::CommitPoint> {
+        if let RunKind::Lab(source) = self.kind() { source.commit_point } else { None }
     }
 }
 

@@ -7,7 +7,8 @@ use coordinator_design::Design;
 use coordinator_lab as lab;
 use coordinator_protocols::{
     num::bounded,
-    protocol::{Decision, Note, ProcessId, Role, Setup, WorkOutcome},
+    protocol::{Decision, Note, ProcessId, Protocol, Role, Setup, WorkOutcome},
+    two_phase::replicated::Replicated,
 };
 use coordinator_workflow::{Task, Workflow};
 
@@ -135,6 +136,10 @@ pub trait SetupExt {
 
     /// Returns, for each timer, the attempt from which all later attempts behave alike.
     fn attempt_horizons(&self) -> AttemptHorizons {
+        // A replica's first attempt differs from the others only in how its messages are counted.
+        if self.as_setup().is_replicated() {
+            return AttemptHorizons([0].repeat(Replicated::INFO.timers.len()));
+        }
         let RunKind::Lab(source) = self.kind() else { return AttemptHorizons(Vec::new()) };
         let processes = bounded(self.as_setup().processes.len());
         let horizon = |timer| (source.attempt_horizon)(&source.program, timer, processes);

@@ -3,19 +3,25 @@
 //! The runs are in `library.txt`, which is parsed at compile time, so a layout error fails the
 //! build. A line that begins with `#` is a group heading. Each run is a paragraph with its name and
 //! aliases, its title, what to watch for, an optional `symptoms: ` line with search terms for
-//! [`find`], and the scenario in the format of [`Scenario::to_text`].
+//! [`find`], and the scenario in the format of [`Scenario::to_text`]. In place of its protocol,
+//! a scenario may begin with `template: ` and the id of a Lab template that runs in Play.
 //!
 //! The first run has its own file, so that a page that only uses [`FIRST`] does not link the
 //! others.
 
 mod search;
 
-use alloc::vec::Vec;
+use alloc::{format, vec::Vec};
+
+use coordinator_lab::{PLAYED_TEMPLATES, Template};
 
 use coordinator_protocols::two_phase::TwoPhase;
 
-use super::{Draft, Scenario, link_format::DEFAULT_PARTICIPANTS};
-use crate::{program::SetupExt, registry::ProtocolId};
+use super::{Draft, Scenario, link_format::DEFAULT_PARTICIPANTS, program};
+use crate::{
+    program::{Program, SetupExt},
+    registry::ProtocolId,
+};
 pub use search::find;
 
 /// A named run.
@@ -165,6 +171,11 @@ const fn cut(text: &'static str, separator: u8) -> (&'static str, &'static str) 
 
 /// Returns the library entry for a scenario, if there is one.
 pub fn entry_of(scenario: &Scenario) -> Option<&'static Entry> {
+    if scenario.program.as_ref().and_then(Program::commit_point).is_some() {
+        let mut of_templates = LIBRARY.iter().filter(|entry| entry.template().is_some());
+        return of_templates.find(|entry| entry.scenario() == *scenario);
+    }
+
     let text = scenario.to_text();
     LIBRARY.iter().find(|entry| entry.text == text.trim_ascii_end())
 }
@@ -204,11 +215,23 @@ impl Entry {
     /// # Panics
     /// Never: a test reads every entry.
     pub fn scenario(&self) -> Scenario {
-        // `expect` would link the `Debug` code of every error into the page.
-        let Ok(scenario) = Scenario::read(self.text, Some(&super::program::WORKFLOWS), None) else {
-            panic!("the library holds only valid runs");
+        let scenario = match self.template() {
+            Some((template, rest)) => {
+                let text = format!("protocol: lab\n{rest}\n{}", program::put_in(template.source));
+                Scenario::read(&text, Some(&program::TEMPLATES), None)
+            }
+            None => Scenario::read(self.text, Some(&program::WORKFLOWS), None),
         };
+        // `expect` would link the `Debug` code of every error into the page.
+        let Ok(scenario) = scenario else { panic!("the library holds only valid runs") };
         scenario
+    }
+
+    /// Returns the template that the entry runs, and the rest of its scenario.
+    fn template(&self) -> Option<(&'static Template, &'static str)> {
+        let (id, rest) = cut(self.text.strip_prefix("template: ")?, b'\n');
+        let (template, _) = PLAYED_TEMPLATES.iter().find(|(template, _)| template.id == id)?;
+        Some((template, rest))
     }
 
     /// Returns the entry's name and aliases.
@@ -224,6 +247,10 @@ mod tests {
     #[test]
     fn runs_stand_as_they_are_written() {
         for entry in LIBRARY {
+            if entry.template().is_some() {
+                assert_eq!(entry_of(&entry.scenario()).map(|it| it.id), Some(entry.id));
+                continue;
+            }
             let read = Scenario::from_text(entry.text).map(|scenario| scenario.to_text());
             let expected = Ok(alloc::format!("{}\n", entry.text));
             assert_eq!(read, expected, "{}", entry.id);

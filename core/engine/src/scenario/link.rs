@@ -12,7 +12,7 @@ use thiserror::Error;
 use super::{
     Entry, Invalid, LIBRARY, Scenario, entry, entry_of,
     link_format::{self, Wrong},
-    program::{LANGUAGE, Language, RECORDINGS, WORKFLOWS, WORKFLOWS_AND_DESIGNS},
+    program::{LANGUAGE, Language, RECORDINGS, TEMPLATES, WORKFLOWS, WORKFLOWS_AND_DESIGNS},
 };
 use crate::nearest::nearest;
 
@@ -207,6 +207,11 @@ impl Link {
     /// link their language.
     pub fn parse_without_design(text: &str) -> Result<Self, LinkError> {
         Self::read(text, Some(&WORKFLOWS))
+    }
+
+    /// Like `parse`, but accepts no program other than an unchanged template that runs in Play.
+    pub fn parse_template(text: &str) -> Result<Self, LinkError> {
+        Self::read(text, Some(&TEMPLATES))
     }
 
     /// Like `parse`, but accepts no program other than a recording, so that a page need not link

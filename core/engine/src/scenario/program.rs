@@ -30,6 +30,14 @@ pub(super) static LANGUAGE: Language = Language {
 pub(super) static WORKFLOWS: Language =
     Language { protocols: &[ProtocolId::WORKFLOW], read: Program::read_workflow };
 
+/// Only the Lab's templates that run in Play.
+pub(super) static TEMPLATES: Language = Language {
+    protocols: &[ProtocolId::LAB],
+    read: |text| {
+        Program::read_template(text).ok_or_else(|| "this program runs only in the Lab".into())
+    },
+};
+
 /// Only recordings of programs in other languages.
 pub(super) static RECORDINGS: Language =
     Language { protocols: &[ProtocolId::EXTERNAL], read: Program::recording };
@@ -79,6 +87,11 @@ impl Draft {
     /// Returns whether the protocol is one of the registry, as [`Setup::is_built_in`] does.
     pub fn is_built_in(&self) -> bool {
         self.program.is_none() && !self.protocol.is_custom()
+    }
+
+    /// Returns whether the processes form groups, as [`Setup::is_replicated`] does.
+    pub fn has_replicas(&self) -> bool {
+        self.info().id == coordinator_protocols::vocabulary::replication::ID
     }
 
     /// Creates a failure-free run of a program in which every participant votes YES.

@@ -504,7 +504,7 @@ mod tests {
             (
                 "protocol: 2pc\nat tick 5: C times out waiting for tea",
                 "line 2: unknown timeout `tea`; a process can time out waiting for votes, acknowledgements, \
-                 a request to vote, the decision, the end of its recovery",
+                 a request to vote, the decision, the end of its recovery, its next scan",
             ),
             ("protocol: 2pc\nseed: x", "line 2: `x` is not a whole number from 0 to 4294967295"),
             (

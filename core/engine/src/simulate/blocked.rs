@@ -5,6 +5,8 @@
 //! One continuation delivers messages before firing timers, and the other fires timers first. A
 //! process that decides in either is not blocked.
 //!
+//! A replicated group counts as one process, which is running as long as any of its replicas is.
+//!
 //! Between two interventions, the set of blocked processes can only grow. It is therefore computed
 //! at the end of each interval, and a binary search finds the steps at which it changed.
 
@@ -19,6 +21,7 @@ use super::local_work::LocalWork;
 use crate::{
     event::Event,
     fault::ActionError,
+    leadership::Leadership,
     program::SetupExt,
     scenario::Scenario,
     trace::Trace,
@@ -103,7 +106,7 @@ impl Votes {
 struct Stretch {
     first: u32,
     last: u32,
-    /// The processes in doubt at the last cursor.
+    /// The processes that may be in doubt at the last cursor.
     in_doubt: ProcessSet,
 }
 
@@ -111,20 +114,22 @@ fn stretches(trace: &Trace) -> Vec<Stretch> {
     let mut stretches = Vec::new();
     let mut in_doubt = ProcessSet::EMPTY;
     let mut votes = Votes::new(&trace.setup);
+    let mut leadership = Leadership::new(&trace.setup);
     let mut first = 0;
 
+    let suspects = |in_doubt: ProcessSet, votes: Votes, leadership: &Leadership| {
+        in_doubt.union(votes.in_doubt()).union(leadership.in_doubt(&trace.setup, |_| true))
+    };
     for (step, cursor) in trace.steps.iter().zip(0..) {
         if step.intervention.is_some() {
-            stretches.push(Stretch {
-                first,
-                last: cursor,
-                in_doubt: in_doubt.union(votes.in_doubt()),
-            });
+            let in_doubt = suspects(in_doubt, votes, &leadership);
+            stretches.push(Stretch { first, last: cursor, in_doubt });
             first = cursor + 1;
         }
 
         for event in trace.events_of(cursor) {
             votes.observe(event);
+            leadership.follow(&trace.setup, event);
             match event {
                 Event::Changed { process, status, .. } => {
                     in_doubt.set(*process, status.outcome_status == OutcomeStatus::InDoubt);
@@ -135,11 +140,8 @@ fn stretches(trace: &Trace) -> Vec<Stretch> {
         }
     }
 
-    stretches.push(Stretch {
-        first,
-        last: trace.len(),
-        in_doubt: in_doubt.union(votes.in_doubt()),
-    });
+    let in_doubt = suspects(in_doubt, votes, &leadership);
+    stretches.push(Stretch { first, last: trace.len(), in_doubt });
     stretches
 }
 
@@ -170,6 +172,7 @@ impl Search<'_> {
             world: World::new(self.setup),
             work: LocalWork::new(self.scenario, self.setup),
             votes: Votes::new(self.setup),
+            leadership: Leadership::new(self.setup),
         };
         let mut cursor = 0;
 
@@ -245,6 +248,7 @@ struct Replay<'a> {
     world: World<Erased>,
     work: LocalWork,
     votes: Votes,
+    leadership: Leadership,
 }
 
 /// The events with which a continuation begins.
@@ -271,8 +275,8 @@ fn blocked(search: &Search<'_>, run: &Replay<'_>) -> ProcessSet {
 
 impl Replay<'_> {
     fn apply(&mut self, action: &Action) -> Result<(), ActionError> {
-        // Collecting the events is worthwhile only while there are votes to track.
-        if self.votes.undecided.is_empty() {
+        // Collecting the events is worthwhile only while there are votes or leaders to track.
+        if self.votes.undecided.is_empty() && !self.setup.is_replicated() {
             return self.world.apply(self.setup, action, &mut self.work);
         }
 
@@ -281,11 +285,17 @@ impl Replay<'_> {
         for event in &events {
             self.work.observe(event);
             self.votes.observe(event);
+            self.leadership.follow(self.setup, event);
         }
         Ok(())
     }
 
     fn in_doubt_of(&self, among: ProcessSet) -> ProcessSet {
+        if self.setup.is_replicated() {
+            let is_up = |id| self.world.node(id).running.is_some();
+            return self.leadership.in_doubt(self.setup, is_up).intersection(among);
+        }
+
         let is_in_doubt = |id: &ProcessId| {
             let node = self.world.node(*id);
             let is_declared = node.status.outcome_status == OutcomeStatus::InDoubt;

@@ -59,7 +59,7 @@ pub fn repairs(trace: &Trace, cursor: u32) -> Vec<Repair> {
 /// Returns the repair that `fault` makes at the cursor, if it frees any of the `blocked` processes.
 fn try_repair(trace: &Trace, cursor: u32, fault: Fault, blocked: ProcessSet) -> Option<Repair> {
     let after = with_repair(trace, cursor, fault)?;
-    let end = after.snapshot(after.len());
+    let end = after.of_groups().snapshot(after.len());
 
     let is_free = |id: &ProcessId| {
         let process = &end.processes[id.index()];

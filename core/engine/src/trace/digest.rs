@@ -196,6 +196,8 @@ impl Fnv {
                 [7, transaction, u8::from(decision == Decision::Abort)]
             }
             Note::Refused { saga, step } => [8, saga, step],
+            Note::Leads { term } => [12, term, 0],
+            Note::StepsDown => [13, 0, 0],
             Note::Broken { line, column, .. } => {
                 self.number(line);
                 self.number(column);

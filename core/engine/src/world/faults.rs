@@ -5,10 +5,7 @@ use coordinator_protocols::{
     protocol::{Context, Effect, Hooks, Input, ProcessId, Setup, Status},
 };
 
-use super::{
-    Observer, Running, World,
-    observed::{unobserved, wrote},
-};
+use super::{Observer, Running, World, observed::wrote};
 use crate::{
     event::{Event, Loss, MessageId, WorldFault},
     fault::{ActionError, Fault},
@@ -158,7 +155,7 @@ impl<P: Hooks> World<P> {
                 let cx = Context::new(setup, process);
                 node.running = Some(Running::restart(cx, node.log.records(), out));
 
-                let status = unobserved(Status::RECOVERING);
+                let status = Status::unobserved(Status::RECOVERING);
                 let was = node.status.outcome_status;
                 node.status = status.clone();
                 out.see(Event::Recovered { process });

@@ -64,6 +64,7 @@ impl<P: Hooks> Running<P> {
         if log.is_empty() {
             let mut outbox = Outbox::default();
             P::restart_empty(cx, &mut running.state, &mut outbox);
+            out.see_citations(cx.me, outbox.citations());
             running.queue.extend(outbox.drain());
         }
         running

@@ -1,23 +1,13 @@
 //! The observable forms of effects and states.
 
-use alloc::{vec, vec::Vec};
+use alloc::vec::Vec;
 
 use coordinator_protocols::protocol::{
-    Effect, Hooks, MessageInfo, OutcomeStatus, ProcessId, RecordInfo, Setup, Status,
+    Effect, Hooks, MessageInfo, ProcessId, RecordInfo, Setup, Status,
 };
 
 use super::Observer;
 use crate::event::{Event, Planned};
-
-/// Returns the status of a process whose state has not been observed yet.
-pub(crate) fn unobserved(state: &'static str) -> Status {
-    Status {
-        state: state.into(),
-        outcome_status: OutcomeStatus::Undecided,
-        locks: false,
-        facts: vec![],
-    }
-}
 
 /// Reports that a process has gone from the status `shown` through `passed` to `status`.
 pub(super) fn reveal(
@@ -28,7 +18,7 @@ pub(super) fn reveal(
     out: &mut dyn Observer,
 ) {
     // A state that equals the placeholder of a restart must be shown too, or it would never be judged.
-    let needs_repeat = !passed.is_empty() || status == unobserved(Status::RECOVERING);
+    let needs_repeat = !passed.is_empty() || status == Status::unobserved(Status::RECOVERING);
     let mut was = shown.outcome_status;
     for status in passed {
         let next = status.outcome_status;

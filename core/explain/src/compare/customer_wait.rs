@@ -24,7 +24,7 @@ pub struct CustomerWait {
 }
 
 impl CustomerWait {
-    /// Measures a run of a built-in commit protocol or saga. Returns `None` for any other run, for
+    /// Measures a run of a built-in commit protocol or saga, or of a template with a known commit point. Returns `None` for any other run, for
     /// one with an intervention or a mistake, and if the process never learns the outcome.
     pub fn of(trace: &Trace) -> Option<Self> {
         let Trace { scenario, setup, .. } = trace;
@@ -32,7 +32,8 @@ impl CustomerWait {
             matches!(scenario.info().family, ProtocolFamily::AtomicCommit | ProtocolFamily::Saga);
         let is_sound = scenario.interventions.is_empty()
             && scenario.protocol.mistakes(scenario.options).next().is_none();
-        if !(scenario.is_built_in() && is_order && is_sound) {
+        let is_known = scenario.program.as_ref().is_none_or(|it| it.commit_point().is_some());
+        if !(is_known && !scenario.protocol.is_custom() && is_order && is_sound) {
             return None;
         }
 

@@ -86,6 +86,7 @@ impl LockTimes {
     }
 
     fn of_rows(trace: &Trace, cursor: u32) -> Option<Vec<Self>> {
+        let trace = trace.of_groups();
         let mut orders = Orders::of(trace)?;
         let unlocked = |database| Self {
             database,
@@ -174,8 +175,8 @@ struct SagaStep {
 impl Orders {
     fn of(trace: &Trace) -> Option<Self> {
         let Trace { scenario, setup, .. } = trace;
-        // A user's protocol need not report its locks.
-        if scenario.program.is_some() {
+        // Unlike the templates that Play runs, a user's protocol need not report its locks.
+        if scenario.program.as_ref().is_some_and(|program| program.commit_point().is_none()) {
             return None;
         }
 

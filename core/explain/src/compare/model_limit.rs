@@ -96,6 +96,7 @@ fn freed(
         draft.options.set(place, value);
         let (replay, _) = simulate_patiently(&draft.build().ok()?);
         let end = replay.snapshot(replay.len());
+        let groups = replay.of_groups().snapshot(replay.len());
 
         // A replay that has escaped a crash or a partition says nothing about the limit.
         let has_outages =
@@ -103,7 +104,7 @@ fn freed(
                 end.cuts.iter().any(|other| (other.from, other.to) == (cut.from, cut.to))
             }) && last.processes.iter().zip(&end.processes).all(|(own, other)| own.up || !other.up);
         subset(waiting, |id| {
-            let process = &end.processes[id.index()];
+            let process = &groups.processes[id.index()];
             has_outages && process.up && !process.in_doubt()
         })
     })

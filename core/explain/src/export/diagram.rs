@@ -179,7 +179,7 @@ impl Diagram {
         }
 
         let arrow = |(nth, it): (usize, &MessageView)| {
-            let (y1, y2) = (lanes.y(it.from.index()), lanes.y(it.to.index()));
+            let (y1, y2) = (lanes.y(lanes.of(it.from)), lanes.y(lanes.of(it.to)));
             let is_received = matches!(it.fate, Fate::Received(_));
             Arrow {
                 from: (spacing.sent[nth], y1),
@@ -247,7 +247,7 @@ impl Diagram {
 
     /// Returns the vertical extent of a process's lane. Neighbouring lanes touch.
     pub fn lane(&self, process: ProcessId) -> Range<i32> {
-        self.lanes.extent(process.index())
+        self.lanes.extent(self.lanes.of(process))
     }
 
     /// Returns the x coordinate at which a process's future begins.
@@ -256,7 +256,7 @@ impl Diagram {
     /// happens.
     pub fn front(&self, process: ProcessId, cursor: u32) -> i32 {
         let x = self.x(cursor);
-        let next = self.near(cursor).find(|it| it.lane == process.index());
+        let next = self.near(cursor).find(|it| it.lane == self.lanes.of(process));
         next.map_or(x, |it| it.extent.start.min(x))
     }
 

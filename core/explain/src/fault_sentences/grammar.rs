@@ -6,7 +6,7 @@ use coordinator_engine::scenario::{
     Fault, MAX_TICK, MessageRef, Trigger,
     phrases::{self, Names},
 };
-use coordinator_protocols::protocol::{ProcessId, ProcessSet, Setup};
+use coordinator_protocols::protocol::{ProcessId, ProcessSet, ProtocolFamily, Setup};
 
 use super::{
     claims::{self, Claim, Consequence},
@@ -93,6 +93,7 @@ const REPAIRS: &str =
 const FAULTS: &[(&str, Kind)] = &[
     ("crash|kill|stop|fail *", Kind::Crash),
     ("* crash|crashes|crashed|fail|fails|failed|die|dies|died again?", Kind::Crash),
+    ("* fail|fails|failed over", Kind::Crash),
     ("* goes|go|went|is|are|was|were down", Kind::Crash),
     ("restart|restarts|restarted|recover|recovers|recovered", Kind::Restart),
     ("restart|recover *", Kind::Restart),
@@ -217,6 +218,13 @@ fn clause(
         return Ok(requests);
     }
 
+    // A prepared database cannot refuse to commit, so only a crash keeps it from doing so.
+    if let Some(holes) = capture("* fail|fails|failed to commit", words)
+        && names.info.family == ProtocolFamily::AtomicCommit
+    {
+        return read(&format!("{} crashes before it logs commit", joined(holes[0])), names);
+    }
+
     let cause = capture("* , because its disk reported an error", words);
     let (words, is_disk_error) = cause.map_or((words, false), |holes| (holes[0], true));
 
@@ -246,11 +254,12 @@ fn clause(
     let is_optional = faults.len() > 1 && mentions(words) > mentions(moment);
     let has_empty_log = words.windows(4).any(|phrase| fits("with an empty log", phrase));
     let record = capture(states::WITH_RECORD, trimmed(moment)).map(|holes| event::object(holes[0]));
+    let group = common_group(&faults, names.setup);
     let request = |fault: Fault<ProcessId, ProcessSet, Message>| {
         let when = match (&fault, &record) {
             // The record is older than the crash, so it is not the moment of the restart.
             (Fault::Recover(_), Some(_)) => When::Unstated,
-            _ => when(trimmed(moment), names, antecedent(&fault, moment))?,
+            _ => when(trimmed(moment), names, group.or_else(|| antecedent(&fault, moment)))?,
         };
         let claims = match (&fault, record.clone()) {
             (Fault::Fail { .. }, _) => vec![Claim::SoleFailure],
@@ -295,6 +304,16 @@ fn antecedent(
         Fault::Cut { from, .. } if has_pronoun && from.len() == 1 => from.into_iter().next(),
         _ => fault.process().copied(),
     }
+}
+
+/// Returns the group that `it` stands for, if several of its replicas have the faults.
+fn common_group(faults: &Faults, setup: &Setup) -> Option<ProcessId> {
+    let groups: Option<ProcessSet> =
+        faults.iter().map(|fault| Some(setup.group_of(*fault.process()?))).collect();
+    groups
+        .filter(|it| setup.is_replicated() && faults.len() > 1 && it.len() == 1)?
+        .into_iter()
+        .next()
 }
 
 type Faults = Vec<Fault<ProcessId, ProcessSet, Message>>;

@@ -179,6 +179,10 @@ fn group(words: Words<'_>, setup: &Setup) -> Option<ProcessSet> {
         return Some(ProcessSet::one(id));
     }
 
+    if let Some(replicas) = replicas(words, setup) {
+        return Some(replicas);
+    }
+
     // The other leaders of Paxos Commit are standbys.
     let has_chief = setup.leaders().len() == 1 || !setup.acceptors().is_empty();
     if has_chief && fits("the? coordinator|leader", words) {
@@ -237,4 +241,24 @@ pub(super) fn role(noun: &str, setup: &Setup) -> Option<ProcessSet> {
 
 fn nth(members: ProcessSet, number: &str) -> Option<ProcessSet> {
     members.into_iter().nth(usize::from(cardinal(number)?) - 1).map(ProcessSet::one)
+}
+
+/// Reads some replicas of a group, such as `Payment's leader` or `all of p2`. A group's own name
+/// means its first leader.
+fn replicas(words: Words<'_>, setup: &Setup) -> Option<ProcessSet> {
+    let named = |templates: &[&str]| {
+        let holes = templates.iter().find_map(|template| capture(template, words))?;
+        let id = group(holes.first()?, setup).filter(|_| setup.is_replicated())?;
+        Some((id, setup.with_replicas(id)))
+    };
+
+    if let Some((leaders, _)) = named(&["the? leader|leaders of *", "* leader|leaders"]) {
+        return Some(leaders);
+    }
+    if let Some((leaders, all)) = named(&["both|the? followers of *", "* followers"]) {
+        return Some(all.without(leaders));
+    }
+    let whole =
+        ["all of *", "all three? replicas of *", "the? whole group of *", "* group|replicas"];
+    named(&whole).map(|(_, all)| all)
 }

@@ -14,6 +14,8 @@ use coordinator_protocols::protocol::ProtocolFamily;
 const BALLOTS: &str = "rounds";
 /// The option of Paxos Commit that sets F.
 const FAULTS: &str = "faults";
+/// The option of replicated groups that limits their terms, and the value that allows one election.
+const TERMS: (&str, u8) = ("terms", 2);
 /// The most leaders of Paxos Commit with which a search finishes. F = 1 has that many.
 const MAX_LEADERS: u32 = 2;
 
@@ -30,6 +32,9 @@ pub(super) fn all(scenario: &Scenario) -> Vec<Scenario> {
     let mut draft = scenario.undisturbed().draft();
     if let Some(ballots) = scenario.info().option(BALLOTS) {
         draft.options.set(ballots, 1);
+    }
+    if let Some(terms) = scenario.info().option(TERMS.0) {
+        draft.options.set(terms, draft.options.get(terms).min(TERMS.1));
     }
     if limits_faults(scenario)
         && let Some(faults) = scenario.info().option(FAULTS)
@@ -66,7 +71,7 @@ pub(super) fn all(scenario: &Scenario) -> Vec<Scenario> {
 fn most_participants(scenario: &Scenario) -> usize {
     match scenario.info().variant_of(&scenario.options).id {
         _ if is_concurrent(scenario) || option(scenario, "stuck") > 0 => 2,
-        "faster-paxos-commit" | "faster-paxos-commit-replicated" => 1,
+        "faster-paxos-commit" | "faster-paxos-commit-replicated" | "2pc-replicated" => 1,
         "3pc-quorum"
         | "e3pc"
         | "paxos-commit"
@@ -109,10 +114,12 @@ pub(super) fn limits_faults(scenario: &Scenario) -> bool {
 pub(super) fn changes(scenario: &Scenario, case: &Scenario) -> Vec<Change> {
     let ballots = |scenario| usize::from(option(scenario, BALLOTS));
     let faults = |scenario| usize::from(option(scenario, FAULTS));
+    let terms = |scenario| usize::from(option(scenario, TERMS.0));
     [
         ("participants", case.votes.len(), scenario.votes.len()),
         ("F", faults(case), faults(scenario)),
         ("ballots per leader", ballots(case), ballots(scenario)),
+        ("terms", terms(case), terms(scenario)),
     ]
     .into_iter()
     .filter(|(_, now, before)| now < before)

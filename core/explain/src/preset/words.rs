@@ -397,6 +397,9 @@ fn size_with_limits(scenario: &Scenario, case: &Scenario) -> String {
     if cases::limits_ballots(scenario) {
         size.push_str(" and one ballot per leader");
     }
+    if scenario.has_replicas() {
+        size.push_str(" and one election per group");
+    }
     size
 }
 

@@ -28,6 +28,13 @@ use super::{
     check::untested,
 };
 
+/// The timing that a synchronous search of replicated groups assumes.
+pub(super) const TIMEOUTS_ARE_SEPARATE: &str =
+    "timeouts and repairs occur only while no message is in flight";
+/// The order of messages that a search of replicated groups assumes where it cannot try them all.
+pub(super) const GROUPS_TAKE_TURNS: &str =
+    "messages within a group arrive before all others, one group at a time";
+
 pub(super) fn bounds(check: &Check) -> Vec<Bound> {
     let query @ Query { scenario, .. } = &check.query;
     let is_about_ending = check.target.is_about_liveness() || check.target.is_about_blocking();
@@ -267,6 +274,7 @@ fn faults(query: &Query) -> String {
         parts.push(match machines {
             _ if budget.partial_cuts => "partitions may affect only some links, block only one direction, and overlap in time",
             ..=MAX_SPLIT_MACHINES => "partitions occur one at a time and split the network in two",
+            _ if scenario.has_replicas() => "partitions occur one at a time and isolate a single machine or a whole group",
             _ => "partitions occur one at a time and isolate a single machine",
         });
     }
@@ -303,8 +311,15 @@ fn timing(query: &Query) -> String {
     } else if has_timers {
         words.push_str("; timer lengths are ignored");
     }
-    if misses_simultaneous_timeouts(query) {
+    if query.separates_timeouts() {
+        words.extend(["; ", TIMEOUTS_ARE_SEPARATE]);
+    } else if misses_simultaneous_timeouts(query) {
         words.push_str("; simultaneous timeouts are not all covered");
+    }
+    if query.always_takes_turns() {
+        words.extend(["; ", GROUPS_TAKE_TURNS]);
+    } else if query.scenario.has_replicas() && budget.recoveries.max(budget.heals) > 0 {
+        words.extend(["; after a restart or a heal, ", GROUPS_TAKE_TURNS]);
     }
     if let Some(timeouts) = budget.with_counts().timeouts {
         words.extend(["; at most ", &counted(timeouts.into(), "timeout")]);

@@ -10,6 +10,7 @@ use coordinator_engine::explore::{
     Goal, Query,
     fault_matrix::{FaultClass, Row},
 };
+use coordinator_protocols::words::counted;
 
 use super::CellReport;
 
@@ -64,8 +65,13 @@ fn cases(queries: &[Query]) -> String {
 
     let words = largest.iter().map(|query| {
         let (scenario, budget) = (&query.scenario, &query.budget);
-        let faults = if budget.has_faults() { format!(" ({budget})") } else { String::new() };
-        format!("{} participants{faults}", scenario.votes.len())
+        let faults = match budget.timeouts {
+            _ if query.elects_early => " (one early election)".into(),
+            Some(most) => format!(" ({budget}, and {})", counted(most.into(), "timeout")),
+            None if budget.has_faults() => format!(" ({budget})"),
+            None => String::new(),
+        };
+        counted(scenario.votes.len(), "participant") + &faults
     });
     words.collect::<Vec<_>>().join(" and ") + ", all voting YES"
 }

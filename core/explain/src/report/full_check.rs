@@ -22,7 +22,7 @@ use super::{
     BoundReport, CheckReport, NoteKind, NoteReport, SearchReport, SearchResult,
     advice::Advice,
     bound::{Bound, BoundKind},
-    bounds::{bounds, protocol, size, size_and_retries},
+    bounds::{GROUPS_TAKE_TURNS, TIMEOUTS_ARE_SEPARATE, bounds, protocol, size, size_and_retries},
     grouped,
     search::property_labels,
 };
@@ -128,6 +128,13 @@ fn describe_searches(
     });
     // Each search has its own timing.
     bounds.retain(|(kind, _)| *kind != BoundKind::Timing);
+    if check.query.scenario.has_replicas() {
+        let words = format!(
+            "apart from the early election and the random runs, {TIMEOUTS_ARE_SEPARATE}; \
+             after a restart, in the early election and with several participants, {GROUPS_TAKE_TURNS}"
+        );
+        bounds.push((BoundKind::Timing, words));
+    }
     if let Some(place) = bounds.iter().position(|(kind, _)| *kind == BoundKind::Faults) {
         bounds.splice(place..=place, searches.chain(samples));
     }
@@ -249,7 +256,8 @@ fn faults(query: &Query) -> String {
         (budget.has_faults(), counts.as_str()),
         (RefusalsLeft::new(&scenario.setup()).get().is_some(), "a refusal that later succeeds"),
         (budget.total_failure, "no process exempt"),
-        (*timing == Timing::Asynchronous, "early timeouts"),
+        (*timing == Timing::Asynchronous && !query.elects_early, "early timeouts"),
+        (query.elects_early, "one early election"),
         (shift > 0, order.as_str()),
         (query.tries_every_order, "broadcasts in every order"),
     ];

@@ -11,6 +11,7 @@ mod breach;
 mod caption;
 mod design;
 pub(super) mod remains;
+mod replicated;
 mod store;
 
 use alloc::{collections::BTreeSet, format, string::String, vec::Vec};
@@ -29,9 +30,9 @@ use serde::Serialize;
 use super::{
     facts::faults::fault,
     outcome::{self, design::DesignNarrator, store::Store},
-    words::{MAX_WORDS, word_count},
+    words::{MAX_WORDS, push_new, word_count},
 };
-use breach::Breach;
+use breach::Landmark;
 pub(super) use caption::is_ignored_repeat;
 use caption::{Caption, Title};
 
@@ -65,6 +66,10 @@ pub struct Beat {
     /// statement or a design, whose description cannot be divided.
     #[serde(skip)]
     verdict: Option<String>,
+    /// The sentences of a replicated run's beat, each with the index of the step that makes it true.
+    /// Keeping them spares the first load the code that words them.
+    #[serde(skip)]
+    parts: Option<Vec<(u32, String)>>,
 }
 
 /// The facts about the end of a run that its last beat states.
@@ -108,19 +113,23 @@ impl Beat {
     ) -> Vec<Self> {
         // An anomaly marks a statement, rather than the step that completes the violation.
         let has_anomaly = store.is_some_and(|store| store.harm.is_some());
-        let breach = if has_anomaly { None } else { Breach::of(trace, verdict) };
+        let breach = if has_anomaly { None } else { Landmark::of_violation(trace, verdict) };
 
         let remains = if is_early && verdict.violated().is_none() {
             outcome::STOPPED_EARLY.into()
         } else {
-            remains::sentence(trace, verdict, store)
+            remains::sentence(trace.of_groups(), verdict, store)
         };
         let finale =
             Finale { remains: &remains, is_endless: trace.end.is_repetitive() && !is_early };
 
         match store {
             Some(store) => store::all(store, breach.as_ref(), finale),
-            None => Self::told(trace, breach.as_ref(), finale),
+            None if trace.setup.is_replicated() => replicated::all(trace, breach.as_ref(), finale),
+            None => {
+                let landmark = breach.or_else(|| Landmark::of_commit_point(trace));
+                Self::told(trace, landmark.as_ref(), finale)
+            }
         }
     }
 
@@ -131,7 +140,7 @@ impl Beat {
         Self::told(trace, None, Finale { remains: &remains, is_endless: trace.end.is_repetitive() })
     }
 
-    fn told(trace: &Trace, breach: Option<&Breach>, finale: Finale<'_>) -> Vec<Self> {
+    fn told(trace: &Trace, breach: Option<&Landmark>, finale: Finale<'_>) -> Vec<Self> {
         let beat = |steps: Range<u32>| {
             let breach = breach.filter(|breach| breach.step == steps.start);
             Self::of(trace, steps, breach, finale)
@@ -139,7 +148,7 @@ impl Beat {
         ranges(trace, breach.map(|breach| breach.step)).into_iter().map(beat).collect()
     }
 
-    fn of(trace: &Trace, steps: Range<u32>, breach: Option<&Breach>, finale: Finale<'_>) -> Self {
+    fn of(trace: &Trace, steps: Range<u32>, breach: Option<&Landmark>, finale: Finale<'_>) -> Self {
         let Finale { remains, is_endless } = finale;
         let verdict = breach.map_or("", |breach| &breach.sentence);
         let fitted = |others: &str| {
@@ -160,7 +169,7 @@ impl Beat {
         };
 
         let kind = match (breach, fault(trace, steps.start)) {
-            (Some(_), _) => BeatKind::Violation,
+            (Some(landmark), _) => landmark.kind,
             (_, Some(fault)) => BeatKind::Fault(fault.kind()),
             _ => BeatKind::Round,
         };
@@ -182,6 +191,7 @@ impl Beat {
             closing: is_last.then(|| [own, remains.into()]),
             complete_at: steps.end,
             verdict: Some(verdict.into()),
+            parts: None,
         }
     }
 
@@ -223,13 +233,22 @@ impl Beat {
 
         let verdict =
             self.verdict.as_deref().filter(|_| steps.start == own.start).unwrap_or_default();
+        if let Some(parts) = &self.parts {
+            let mut told = Vec::new();
+            for (_, part) in parts.iter().filter(|(step, _)| steps.contains(step)) {
+                push_new(&mut told, part.as_str());
+            }
+            told.push(verdict);
+            return within_limit(&told);
+        }
+
         let room = MAX_WORDS.saturating_sub(word_count(verdict));
         within_limit(&[&Caption::so_far(trace, steps, room).text(), verdict])
     }
 
     /// Returns whether a step, counted from 0, delivers a late or repeated message that a description mentions.
     pub fn tells_arrival(trace: &Trace, step: u32) -> bool {
-        caption::is_unusual_arrival(trace, step)
+        !trace.setup.is_replicated() && caption::is_unusual_arrival(trace, step)
     }
 
     /// Returns whether an outline of the run should name this beat, as it does a fault, a vote or a decision.

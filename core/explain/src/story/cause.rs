@@ -16,9 +16,11 @@ mod counterfactual;
 pub(super) mod design;
 mod deviation;
 mod faults;
+mod ignored_abort;
 mod irregular;
 mod recovery;
 mod remarks;
+mod replicated;
 mod saga;
 mod selection;
 mod short_timeout;
@@ -175,6 +177,9 @@ pub(super) fn of(
     if trace.is_empty() {
         return Account::default();
     }
+    if trace.setup.is_replicated() {
+        return replicated::account(trace, verdict);
+    }
 
     let mark = |cause: &Cause| {
         let text = cause.sentence.clone();
@@ -238,7 +243,9 @@ fn select<T>(
     }
     selection.add_early_timeouts(&inputs);
     let undisturbed = if all.is_empty() { Some(trace) } else { calm.as_ref() };
-    for link in timing(run, undisturbed, store, &mut replayer) {
+    for link in
+        timing(run, undisturbed, store, &mut replayer).into_iter().chain(ignored_abort::of(run))
+    {
         selection.tell(link);
     }
     selection.add_open_votes();

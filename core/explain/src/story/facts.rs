@@ -5,5 +5,6 @@ pub(super) mod faults;
 pub(super) mod mistake;
 pub(super) mod order;
 pub(super) mod reaction;
+pub(super) mod replication;
 pub(super) mod saga;
 pub(super) mod source_mark;

@@ -249,13 +249,13 @@ impl Outcome {
             return Self::Stored(store.summary());
         }
         if let Some(property) = violation(verdict) {
-            return Self::Violated(violation::Facts::of(trace, verdict, property));
+            return Self::Violated(violation::Facts::of(trace.of_groups(), verdict, property));
         }
         if let Some(outcome) = Self::of_ballots(trace, verdict) {
             return outcome;
         }
 
-        let last = trace.snapshot(trace.len());
+        let last = trace.of_groups().snapshot(trace.len());
         let is_unaware =
             |id: &ProcessId| has_part(trace, &last, *id) && verdict.decisions[id.index()].is_none();
         let unaware: ProcessSet = trace.setup.ids().filter(is_unaware).collect();
@@ -271,7 +271,8 @@ impl Outcome {
             Ending::Blocked => {
                 let who = verdict.blocked;
                 let has_locks = who.into_iter().all(|id| last.processes[id.index()].status.locks);
-                let blocked = Self::Blocked { who, has_locks, waiters: Waiters::of(trace, who) };
+                let blocked =
+                    Self::Blocked { who, has_locks, waiters: Waiters::of(trace.of_groups(), who) };
                 ModelLimit::of(trace).map_or(blocked, |limit| Self::Limited(who, limit))
             }
             Ending::Committed | Ending::Aborted if !unaware.is_empty() => Self::Unlearned(unaware),
@@ -326,14 +327,16 @@ pub(super) fn sentence(trace: &Trace, verdict: &Verdict) -> String {
         return narrator.outcome();
     }
 
-    let setup = &trace.setup;
+    let setup = &trace.of_groups().setup;
     let clause = clause(trace, verdict, Mood::Indicative);
     let store = Store::of(trace, verdict);
     let orders = agree(setup.leaders(), "order is", "orders are");
     match Outcome::of(trace, verdict, store.as_ref()) {
-        Outcome::Violated(_) => {
-            violation::sentence(trace, verdict, violation(verdict).expect("it is the outcome"))
-        }
+        Outcome::Violated(_) => violation::sentence(
+            trace.of_groups(),
+            verdict,
+            violation(verdict).expect("it is the outcome"),
+        ),
         Outcome::Stored(_) => store.expect("it is the outcome").outcome(),
         Outcome::Blocked { who, has_locks, waiters } => {
             let is = agree(who, "is", "are");
@@ -379,7 +382,7 @@ fn limited(trace: &Trace, who: ProcessSet, limit: ModelLimit) -> String {
         ModelLimit::Leaders => "has no further leader".into(),
     };
     let waits = agree(who, "waits", "wait");
-    format!("{} {waits} only because this model {reason}.", subject(&trace.setup, who))
+    format!("{} {waits} only because this model {reason}.", subject(&trace.of_groups().setup, who))
 }
 
 /// Returns the outcome, followed by a sentence about the limit that kept the run from finishing, if any.

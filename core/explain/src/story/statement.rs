@@ -91,6 +91,14 @@ pub(super) enum Statement<'a> {
         ticks: Option<u32>,
         restart: Option<(ProcessId, Predicate<'a>)>,
     },
+    /// A participant that had not voted ignored an abort, and then held its locks for some ticks,
+    /// or to the end of the run.
+    IgnoredAbort {
+        who: ProcessId,
+        name: &'a str,
+        from: ProcessId,
+        ticks: Option<u32>,
+    },
     /// A violation needs an unusual order of timeouts, in which this process is the first to act.
     TimerOrder(ProcessId),
     TooShort(Shortfall<'a>),
@@ -162,10 +170,10 @@ impl Statement<'_> {
             Self::ThreePhase(fact) => fact.words(trace),
             Self::Recovered(recovery) => recovery.words(trace),
             Self::Unblocked { who, ticks, restart } => {
-                let (were, who) = (agree(*who, "was", "were"), subject(setup, *who));
-                let until = repair(trace, restart.as_ref());
-                let length = ticks.map(|n| format!(" for {},", counted(n as usize, "tick")));
-                format!("{who} {were} blocked{} until {until}", length.unwrap_or_default())
+                unblocked(trace, *who, *ticks, &repair(trace, restart.as_ref()))
+            }
+            Self::IgnoredAbort { who, name, from, ticks } => {
+                ignored_abort(trace, [*who, *from], name, *ticks)
             }
             Self::TimerOrder(who) => timer_order(setup.display_name(*who)),
             Self::TooShort(shortfall) => shortfall.words(trace),
@@ -206,6 +214,24 @@ fn repair(trace: &Trace, restart: Option<&(ProcessId, Predicate<'_>)>) -> String
         }
         Some((id, did)) => format!("{} {}", setup.display_name(*id), did.words(trace)),
     }
+}
+
+fn unblocked(trace: &Trace, who: ProcessSet, ticks: Option<u32>, until: &str) -> String {
+    let (were, who) = (agree(who, "was", "were"), subject(&trace.setup, who));
+    let length = ticks.map(|n| format!(" for {},", counted(n as usize, "tick")));
+    format!("{who} {were} blocked{} until {until}", length.unwrap_or_default())
+}
+
+fn ignored_abort(trace: &Trace, ends: [ProcessId; 2], name: &str, ticks: Option<u32>) -> String {
+    let [who, from] = ends.map(|id| trace.setup.display_name(id));
+    let length = ticks.map_or_else(
+        || "to the end of the run".into(),
+        |ticks| format!("for {}", counted(ticks as usize, "tick")),
+    );
+    format!(
+        "{who} ignored {} from {from}, which arrived before it had voted, and then held its locks {length}",
+        message(trace, name)
+    )
 }
 
 fn timer_order(first: &str) -> String {

@@ -78,6 +78,10 @@ fn counted_with(
     [both, all]: [&str; 2],
     list: fn(&[String]) -> String,
 ) -> Option<String> {
+    if setup.is_replicated() {
+        return of_replicas(setup, set, all, list);
+    }
+
     let role = setup.processes[set.into_iter().next()?.index()].role;
     let peers = setup.with_role(role);
     // The participants of a key-value store are known as shards.
@@ -99,6 +103,25 @@ fn counted_with(
         count if set.without(peers).is_empty() => format!("{count} {noun}s"),
         _ => list(&by_role(setup, set, [both, all])),
     })
+}
+
+/// Names whole groups of replicas, or counts replicas that are too many to name.
+fn of_replicas(
+    setup: &Setup,
+    set: ProcessSet,
+    all: &str,
+    list: fn(&[String]) -> String,
+) -> Option<String> {
+    if set.len() < MAX_NAMES {
+        return None;
+    }
+
+    let groups: ProcessSet = set.into_iter().map(|id| setup.group_of(id)).collect();
+    if set == setup.with_replicas(groups) && groups.len() <= MAX_NAMES {
+        let names: Vec<String> = groups.into_iter().map(|id| setup.group_name(id).into()).collect();
+        return Some(format!("{all} replicas of {}", list(&names)));
+    }
+    (set.len() > MAX_NAMES).then(|| format!("{} replicas", set.len()))
 }
 
 /// Returns whether a group consists of the shop's acceptors, whose names differ only in a number.

@@ -7,6 +7,8 @@ mod captions;
 mod cause;
 mod conclusion;
 mod decisive_acts;
+mod ignored_abort;
 mod omissions;
+mod replicated;
 mod story;
 mod waiting;

@@ -23,6 +23,16 @@ const ACTIONS: [(&str, &str, &str); DATABASES.len()] = [
     ("issue", "void", "the invoice"),
 ];
 
+/// Lists each name of a group with the names of its replicas.
+macro_rules! lettered {
+    ($($name:literal),*) => {
+        [$(($name, [concat!($name, " A"), concat!($name, " B"), concat!($name, " C")])),*]
+    };
+}
+
+const REPLICAS: [(&str, [&str; 3]); DATABASES.len() + 1] =
+    lettered!["Checkout", "Inventory", "Payment", "Shipping", "Loyalty", "Invoicing"];
+
 /// The number of acceptors in [`OTHERS`].
 const ACCEPTORS: usize = 9;
 
@@ -70,6 +80,13 @@ impl Setup {
     /// are more participants or acceptors than the shop has, all of them keep their short names.
     pub(super) fn shop_role(&self, id: ProcessId) -> Option<StoryRole> {
         let role = self.processes.get(id.index())?.role;
+        if self.is_replicated() {
+            let whole = self.shop_role_of_group(id)?;
+            let (_, names) = REPLICAS.iter().find(|(name, _)| *name == whole.name)?;
+            let place = self.replicas_of(id).into_iter().position(|other| other == id)?;
+            return Some(StoryRole { name: names.get(place)?, ..whole });
+        }
+
         match self.program_kind() {
             None | Some(ProgramKind::Lab | ProgramKind::External) => {
                 self.shop_role_of_name(self.name(id), role)
@@ -79,6 +96,12 @@ impl Setup {
             }
             Some(ProgramKind::Design) => None,
         }
+    }
+
+    /// Returns the part that the group of a replica has in the shop.
+    pub(super) fn shop_role_of_group(&self, id: ProcessId) -> Option<StoryRole> {
+        let role = self.processes.get(self.group_of(id).index())?.role;
+        self.shop_role_of_name(&self.group(id)?.name, role)
     }
 
     fn shop_role_of_name(&self, short: &str, role: Role) -> Option<StoryRole> {

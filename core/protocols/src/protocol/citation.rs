@@ -8,7 +8,7 @@
 
 use arrayvec::ArrayVec;
 
-use super::{Effect, Machine, Outbox};
+use super::{Machine, Outbox};
 use crate::num::bounded;
 
 /// The maximum number of citations for one input. A saga's service needs the most, when it finishes
@@ -31,10 +31,7 @@ impl<M: Machine> Outbox<M> {
     ///
     /// Returns the outbox, so that a match arm can cite and act in one expression.
     pub(crate) fn cite(&mut self, clause: impl Into<u8>) -> &mut Self {
-        let takes_time = |effect: &&Effect<_, _>| {
-            !matches!(effect, Effect::Arm(_) | Effect::Disarm(_) | Effect::Note(_))
-        };
-        let first_effect = bounded(self.effects.iter().filter(takes_time).count());
+        let first_effect = bounded(self.effects.iter().filter(|it| it.takes_time()).count());
 
         let added = self.citations.try_push(Citation { clause: clause.into(), first_effect });
         debug_assert!(added.is_ok(), "one input has more than {MAX_CITATIONS} citations");
@@ -53,16 +50,28 @@ impl<M: Machine> Outbox<M> {
 }
 
 /// Defines the `Clause` enum of a protocol, which has a variant for each case that its sheet tells apart.
+/// A protocol that also cites the clauses of another numbers its own `from` the end of those.
 macro_rules! clauses {
     ($($(#[$doc:meta])* $clause:ident),* $(,)?) => {
+        clauses! { from 0; $($(#[$doc])* $clause),* }
+    };
+    (from $first:expr; $($(#[$doc:meta])* $clause:ident),* $(,)?) => {
         /// A case of the protocol's rules. The sheet in this module words each one.
         #[derive(Clone, Copy)]
         pub enum Clause { $($(#[$doc])* $clause),* }
 
         impl From<Clause> for u8 {
             fn from(clause: Clause) -> Self {
-                clause as Self
+                $first + clause as Self
             }
+        }
+
+        impl Clause {
+            /// The number of clauses.
+            pub const COUNT: u8 = {
+                let [.., last] = [$(Self::$clause),*];
+                last as u8 + 1
+            };
         }
     };
 }

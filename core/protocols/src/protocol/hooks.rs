@@ -2,13 +2,21 @@
 
 use alloc::vec::Vec;
 
-use super::{Context, Fact, Input, Machine, Outbox, ProcessSet, Protocol, Status, tally::Tally};
+use super::{
+    Context, Fact, Group, Input, Machine, Outbox, ProcessSet, Protocol, Status, tally::Tally,
+};
 
 /// The line and the column of each handler and statement that has run.
 pub type Positions = Vec<(u32, u32)>;
 
 /// The optional methods of the built-in protocols, and of the machines that run users' programs.
 pub trait Hooks: Machine {
+    /// Returns the groups that the processes form, if they are replicas. The nth process must be the
+    /// first replica of the nth group.
+    fn groups(_participants: u8) -> Vec<Group> {
+        Vec::new()
+    }
+
     /// Follows [`Machine::boot`] if the log is empty after a crash. Unlike the first start, such a
     /// restart may have effects.
     fn restart_empty(_cx: Context<'_, Self>, _node: &mut Self::Node, _out: &mut Outbox<Self>) {}
@@ -17,6 +25,12 @@ pub trait Hooks: Machine {
     /// `awaited` holds the processes that its armed timers [wait for](Machine::awaits).
     fn tally(_cx: Context<'_, Self>, _node: &Self::Node, _awaited: ProcessSet) -> Option<Tally> {
         None
+    }
+
+    /// Returns `true` only if a message can have no effect on a process, now or later, unless the
+    /// process restarts. A search discards such a message.
+    fn is_obsolete(_node: &Self::Node, _message: &Self::Message) -> bool {
+        false
     }
 
     /// Removes and returns the states that count for the properties although the last handler has

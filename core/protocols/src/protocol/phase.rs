@@ -22,13 +22,16 @@ pub enum Phase {
     /// Confirms that an event need not be resent. Receipts belong to the transport, so no
     /// convention counts them.
     Receipt,
+    /// Copies a record to the other replicas of a group.
+    Replication,
 }
 
 impl Phase {
     /// Every phase, in the order of a run.
-    pub const ALL: [Self; 9] = [
+    pub const ALL: [Self; 10] = [
         Self::Request,
         Self::Voting,
+        Self::Replication,
         Self::PreCommit,
         Self::Forward,
         Self::Compensation,
@@ -50,6 +53,7 @@ impl Phase {
             Self::Forward => "steps",
             Self::Compensation => "compensation",
             Self::Receipt => "receipts",
+            Self::Replication => "replication",
         }
     }
 }

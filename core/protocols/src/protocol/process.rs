@@ -32,6 +32,8 @@ pub enum Role {
     Client,
     /// Issues the timestamps of a store's snapshots and commits.
     TimestampService,
+    /// Keeps a copy of another process's log, and can be elected to take its place.
+    Replica,
 }
 
 impl Role {
@@ -46,6 +48,7 @@ impl Role {
             Self::Bus => "event bus",
             Self::Client => "client",
             Self::TimestampService => "timestamp service",
+            Self::Replica => "replica",
         }
     }
 

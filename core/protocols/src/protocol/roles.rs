@@ -7,6 +7,9 @@ pub trait RoleMachine<M: Machine>: Sized {
     /// As [`Machine::boot`].
     fn boot(cx: Context<'_, M>, log: &[M::Record], out: &mut Outbox<M>) -> Self;
 
+    /// As [`Hooks::restart_empty`](super::Hooks::restart_empty).
+    fn restart_empty(&mut self, _cx: Context<'_, M>, _out: &mut Outbox<M>) {}
+
     /// As [`Machine::step`].
     fn step(&mut self, cx: Context<'_, M>, input: Input<M::Message, M::Timer>, out: &mut Outbox<M>);
 
@@ -94,6 +97,15 @@ macro_rules! roles {
         }
 
         impl $crate::protocol::Hooks for $machine {
+            fn restart_empty(
+                cx: $crate::protocol::Context<'_, Self>,
+                node: &mut Node,
+                out: &mut $crate::protocol::Outbox<Self>,
+            ) {
+                use $crate::protocol::RoleMachine;
+                match node { $(Node::$part(part) => part.restart_empty(cx, out)),+ }
+            }
+
             fn tally(
                 cx: $crate::protocol::Context<'_, Self>,
                 node: &Node,

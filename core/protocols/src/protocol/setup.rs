@@ -4,8 +4,8 @@ use alloc::{string::String, sync::Arc, vec::Vec};
 use core::{any::Any, fmt, hash};
 
 use super::{
-    Code, Configuration, Level, Options, Process, ProcessId, ProcessSet, ProgramKind, Protocol,
-    ProtocolInfo, Role, Script, ScriptValues, StoryRole, UserProgram,
+    Code, Configuration, Group, Level, Options, Process, ProcessId, ProcessSet, ProgramKind,
+    Protocol, ProtocolInfo, Role, Script, ScriptValues, StoryRole, UserProgram,
 };
 use crate::{num::bounded, words};
 
@@ -141,6 +141,7 @@ pub struct Configured {
     config: Arc<dyn Any + Send + Sync>,
     pub(crate) story: &'static [StoryRole],
     pub(crate) is_shop: bool,
+    pub(super) groups: Vec<Group>,
     level: Option<Level>,
     /// The metadata of the protocol, if it is a custom one.
     custom: Option<&'static ProtocolInfo>,
@@ -154,6 +155,7 @@ impl Configured {
             config: Arc::new(config),
             story: &[],
             is_shop: false,
+            groups: Vec::new(),
             level: None,
             custom: None,
             record_label: |_, _| None,
@@ -168,6 +170,12 @@ impl Configured {
             record_label: |this, name| P::record_label(this.get(), name),
             ..Self::new(config)
         }
+    }
+
+    /// Adds the groups that the processes form.
+    #[must_use]
+    pub fn with_groups(self, groups: Vec<Group>) -> Self {
+        Self { groups, ..self }
     }
 
     /// Like [`Self::of`], and marks the run as one of a custom protocol.

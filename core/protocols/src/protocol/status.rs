@@ -20,6 +20,12 @@ pub struct Status {
 impl Status {
     /// The state shown for a restarting process until its recovered state becomes observable.
     pub const RECOVERING: &str = "RECOVERING";
+
+    /// Returns the status of a process whose state has not been observed yet.
+    pub const fn unobserved(state: &'static str) -> Self {
+        let outcome_status = OutcomeStatus::Undecided;
+        Self { state: Cow::Borrowed(state), outcome_status, locks: false, facts: Vec::new() }
+    }
 }
 
 /// A process's knowledge of the outcome, and whether it may still decide unilaterally.
@@ -199,6 +205,13 @@ pub enum Note {
         /// The outcome.
         decision: Decision,
     },
+    /// A majority has stored the log of a replica that won an election, and it now acts for its group.
+    Leads {
+        /// The term that it leads.
+        term: u8,
+    },
+    /// A leader has heard of a newer one, and no longer acts for its group.
+    StepsDown,
 }
 
 /// What a state means, in terms that several protocols share.

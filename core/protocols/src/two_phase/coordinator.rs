@@ -29,6 +29,8 @@ pub struct Coordinator {
     read: ProcessSet,
     /// The participants whose acknowledgement of the decision is missing.
     pub(super) silent: ProcessSet,
+    /// The participants that the next recovery scan asks.
+    pub(super) unfinished: ProcessSet,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -51,6 +53,12 @@ impl Coordinator {
     pub(super) fn rule(&mut self, cx: Cx<'_>, input: Input<Message, Wait>, out: &mut Out) {
         match (self.state, input) {
             (State::Unknown, Input::Start) => self.start(cx, out),
+            // XA 3.6, the recovery scan.
+            (_, Input::Timeout(timer)) if timer.kind == Wait::Scan => self.scan(timer, out),
+            (_, Input::Message { from, message: Message::Prepared }) => self.resolve(cx, from, out),
+            (_, Input::Message { from, message: Message::Finished }) => {
+                self.strike_off(from, out.cite(Clause::StrikeOff));
+            }
             // GL06 3.1: a participant initiates, with its vote or, under presumed commit, with a
             // request.
             (State::Initial, Input::Message { message: Begin, .. }) => self.ask(cx, out),
@@ -116,9 +124,10 @@ impl Coordinator {
             no: ProcessSet::EMPTY,
             read: ProcessSet::EMPTY,
             silent: ProcessSet::EMPTY,
+            unfinished: ProcessSet::EMPTY,
         };
 
-        let outcome = log.iter().find_map(|record| match record {
+        let outcome = log.iter().rev().find_map(|record| match record {
             Record::Commit(to) => Some((Decision::Commit, *to)),
             Record::Abort(to) => Some((Decision::Abort, *to)),
             _ => None,
@@ -137,6 +146,10 @@ impl Coordinator {
             }
         }
 
+        // The first start has an empty log too, so `restart_empty` scans in that case.
+        if !log.is_empty() {
+            this.scan_after_restart(cx, out);
+        }
         this
     }
 
@@ -150,6 +163,7 @@ impl Coordinator {
                 out.arm(Wait::Votes);
             }
         }
+        self.schedule_scan(cx, out);
     }
 
     /// R* 2.1, phase 1: asks every participant that has not voted. R* 4: presumed commit first
@@ -256,7 +270,13 @@ impl Coordinator {
 
     /// Sends the decision for the first time, and forgets it at once if it needs no acknowledgement
     /// (R* 3 and 4).
-    fn announce(&mut self, cx: Cx<'_>, decision: Decision, to: ProcessSet, out: &mut Out) {
+    pub(super) fn announce(
+        &mut self,
+        cx: Cx<'_>,
+        decision: Decision,
+        to: ProcessSet,
+        out: &mut Out,
+    ) {
         out.broadcast(to, &Message::telling(decision));
         if cx.config.presumption.acknowledges(decision) {
             self.await_acks(cx, decision, to, out);
@@ -288,6 +308,7 @@ impl Coordinator {
     }
 
     fn acknowledge(&mut self, cx: Cx<'_>, from: ProcessId, decision: Decision, out: &mut Out) {
+        self.strike_off(from, out);
         if self.silent.remove(from) && self.silent.is_empty() {
             out.disarm(Wait::Acks);
             self.end(cx, decision, out);
@@ -312,6 +333,10 @@ impl Coordinator {
 impl RoleMachine<TwoPhase> for Coordinator {
     fn boot(cx: Cx<'_>, log: &[Record], out: &mut Out) -> Self {
         Self::restart(cx, log, out)
+    }
+
+    fn restart_empty(&mut self, cx: Cx<'_>, out: &mut Out) {
+        self.scan_after_restart(cx, out);
     }
 
     fn step(&mut self, cx: Cx<'_>, input: Input<Message, Wait>, out: &mut Out) {
@@ -370,7 +395,7 @@ impl RoleMachine<TwoPhase> for Coordinator {
             (Wait::Votes, State::Initial) => ProcessSet::one(INITIATOR),
             (Wait::Votes, _) => self.missing(),
             (Wait::Acks, _) => self.silent.without(ProcessSet::one(cx.me)),
-            (Wait::Request | Wait::Decision | Wait::Recovery, _) => ProcessSet::EMPTY,
+            (Wait::Request | Wait::Decision | Wait::Recovery | Wait::Scan, _) => ProcessSet::EMPTY,
         }
     }
 
@@ -383,8 +408,8 @@ impl RoleMachine<TwoPhase> for Coordinator {
     }
 
     fn rename(&mut self, names: &Names) {
-        let Self { state: _, asked, yes, no, read, silent } = self;
-        for set in [asked, yes, no, read, silent] {
+        let Self { state: _, asked, yes, no, read, silent, unfinished } = self;
+        for set in [asked, yes, no, read, silent, unfinished] {
             *set = names.of_all(*set);
         }
     }

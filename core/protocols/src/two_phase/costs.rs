@@ -18,6 +18,12 @@ pub(super) fn costs(case: &Case) -> Costs {
         );
     }
 
+    // Only acknowledgements spare the coordinator its first scan.
+    let is_acknowledged = presumption != Commit && case.no_votes + case.read_only == 0;
+    if Config::of(&case.options).scans() && !is_acknowledged {
+        return Costs::without("There is no published formula for a run with a recovery scan.");
+    }
+
     match case.convention {
         Convention::GrayLamport if by_participant => gray_lamport(case, presumption, colocated),
         Convention::GrayLamport => Costs::without(

@@ -54,6 +54,14 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
                 ("termination", Termination::Nobody as u8),
             ],
         },
+        Variant {
+            id: "xa-scan",
+            name: "XA with a recovery scan",
+            set: &[
+                ("presumption", Presumption::Abort as u8),
+                ("termination", Termination::Scan as u8),
+            ],
+        },
     ],
     small_search: &[],
     timers: Wait::TABLE,
@@ -86,7 +94,7 @@ pub(super) const INFO: ProtocolInfo = ProtocolInfo {
     costs,
 };
 
-fn meaning(role: Role, status: &Status) -> Option<StateMeaning> {
+pub(super) fn meaning(role: Role, status: &Status) -> Option<StateMeaning> {
     Some(match &*status.state {
         "INITIAL" if role.leads() => StateMeaning::Expecting,
         "INITIAL" | "PREPARING" => StateMeaning::Working,

@@ -5,10 +5,10 @@ use super::{
     Message::{self, Ack, Commit, Inquiry, Read, Unknown, Yes},
     Out, Record, Wait,
     coordinator::{self, Coordinator},
-    options::{Config, Termination},
+    options::Config,
     participant::{self, Participant},
 };
-use crate::protocol::{Decision, Effect, Input, ProcessSet, mistakes};
+use crate::protocol::{Decision, Effect, Input, ProcessSet, Timer, mistakes};
 
 mistakes! {
     YesBeforeForce {
@@ -123,6 +123,22 @@ mistakes! {
         breaks: Forgetting,
         scenario: "m33-ack-before-force",
     }
+    AbortsInPhaseTwo {
+        id: "M36",
+        choice: "m36",
+        name: "Abort on a failure in phase two",
+        about: "The coordinator has decided to commit, times out waiting for an ACK, and sends ABORT instead.",
+        breaks: Agreement,
+        scenario: "m36-aborts-in-phase-two",
+    }
+    ScansLiveBranch {
+        id: "M37",
+        choice: "m37",
+        name: "Roll back any unlogged branch",
+        about: "The recovery scan rolls back a prepared branch that has no commit record, even though the coordinator is still collecting its votes.",
+        breaks: Agreement,
+        scenario: "m37-scan-rolls-back-live",
+    }
 }
 
 impl Coordinator {
@@ -157,14 +173,28 @@ impl Coordinator {
                 out.cite(Clause::CountRead);
                 Input::Message { from, message: Yes }
             }
-            (Mistake::SilenceIsYes, State::Wait, Input::Timeout(_)) if self.no.is_empty() => {
+            (
+                Mistake::SilenceIsYes,
+                State::Wait,
+                Input::Timeout(Timer { kind: Wait::Votes, .. }),
+            ) if self.no.is_empty() => {
                 return self.commit(cx, out);
             }
+            (
+                Mistake::AbortsInPhaseTwo,
+                State::Decided(Decision::Commit),
+                Input::Timeout(Timer { kind: Wait::Acks, .. }),
+            ) => return self.take_back_commit(cx, out),
             (_, _, input) => input,
         };
 
         self.rule(cx, input, out);
+        self.spoil(mistake, before, cx, out);
+    }
 
+    /// Changes what the correct rules have just done in the state `before`.
+    fn spoil(&mut self, mistake: Mistake, before: coordinator::State, cx: Cx<'_>, out: &mut Out) {
+        use coordinator::State;
         let entered = |state: State| before != state && self.state == state;
         match mistake {
             Mistake::CommitBeforeForce => force_commit_last(out),
@@ -188,6 +218,13 @@ impl Coordinator {
             }
             _ => {}
         }
+    }
+
+    /// Aborts at the participants that have not acknowledged the commit.
+    fn take_back_commit(&mut self, cx: Cx<'_>, out: &mut Out) {
+        let silent = core::mem::take(&mut self.silent);
+        out.cite(Clause::Resend).force(Record::Abort(silent));
+        self.announce(cx, Decision::Abort, silent, out);
     }
 }
 
@@ -238,7 +275,7 @@ impl Participant {
             // These mistakes need a timeout, which is not otherwise armed when there is no
             // termination protocol.
             (Mistake::AbortsInDoubt | Mistake::CommitsInDoubt, Some(_))
-                if cx.config.termination == Termination::Nobody =>
+                if !cx.config.inquires() =>
             {
                 out.arm(Wait::Decision);
             }

@@ -79,6 +79,8 @@ choices! {
         /// The participant never asks. As in XA, it waits for the transaction manager to contact
         /// it.
         Nobody: "nobody", "nobody (like an XA resource manager)";
+        /// The participant never asks, and the coordinator looks for prepared branches (XA 3.6).
+        Scan: "scan", "nobody, but the coordinator scans (XA recovery)";
     }
 }
 
@@ -120,6 +122,23 @@ impl Config {
         self.initiator == Initiator::Participant && process == INITIATOR
     }
 
+    /// Returns whether the coordinator runs recovery scans.
+    pub(super) fn scans(self) -> bool {
+        self.termination == Termination::Scan
+    }
+
+    /// Returns whether a participant in doubt asks anybody for the decision.
+    pub(super) const fn inquires(self) -> bool {
+        matches!(self.termination, Termination::Coordinator | Termination::Cooperative)
+    }
+
+    /// Returns whether a participant forces its record of a decision. R* 3 and 4: one that equals
+    /// the presumption is not acknowledged, and can be asked for again. A scan, however, does not
+    /// return to a branch that it has seen finished.
+    pub(super) fn forces(self, decision: Decision) -> bool {
+        self.presumption.acknowledges(decision) || self.scans()
+    }
+
     /// Validates the combination of options.
     pub(super) fn check(self) -> Result<(), &'static str> {
         match (self.mistake, self.presumption) {
@@ -131,14 +150,26 @@ impl Config {
                     correct to forget a commit",
             ),
             (
-                Some(Mistake::AcksUnknown | Mistake::IgnoresRead | Mistake::AckBeforeForce),
+                Some(
+                    Mistake::AcksUnknown
+                    | Mistake::IgnoresRead
+                    | Mistake::AckBeforeForce
+                    | Mistake::AbortsInPhaseTwo,
+                ),
                 Presumption::Commit,
             ) => Err(
-                "mistakes M25, M27 and M33 apply only to presumed nothing and presumed abort: under presumed commit, \
+                "mistakes M25, M27, M33 and M36 apply only to presumed nothing and presumed abort: under presumed commit, \
                     commits are not acknowledged",
             ),
             (Some(Mistake::ErrorAsAck), _) if self.recovery == Recovery::First => Err(
                 "mistake M26 needs a participant that answers with an error: set `recovery` to serving",
+            ),
+            (Some(Mistake::ScansLiveBranch), _) if !self.scans() => {
+                Err("mistake M37 needs a coordinator that scans: set `termination` to scan")
+            }
+            (Some(Mistake::ScansLiveBranch), Presumption::Commit) => Err(
+                "mistake M37 applies only to presumed nothing and presumed abort: under presumed commit, a scan \
+                    rolls back no unknown branch",
             ),
             _ => Ok(()),
         }

@@ -91,6 +91,8 @@ impl Participant {
             }
             // BHG 7.4, cooperative termination.
             (_, Input::Message { from, message: Inquiry }) => self.answer_inquiry(cx, from, out),
+            // XA 3.6, the recovery scan.
+            (_, Input::Message { message: Message::Recover, .. }) => self.report_branch(out),
             // R* 2.2, restart: the participant has read its log and found that it is in doubt.
             (State::Restarting, Input::Timeout(_)) => {
                 out.cite(Clause::FinishRecovery);
@@ -175,7 +177,7 @@ impl Participant {
         out.force(Record::Prepared);
         out.send(COORDINATOR, Yes);
 
-        if cx.config.termination != Termination::Nobody {
+        if cx.config.inquires() {
             out.arm(Wait::Decision);
         }
     }
@@ -185,11 +187,7 @@ impl Participant {
     fn vote_no(&mut self, cx: Cx<'_>, out: &mut Out) {
         self.voted = true;
         self.close(Decision::Abort);
-        if cx.config.presumption == Presumption::Abort {
-            out.append(Record::Abort(ProcessSet::EMPTY));
-        } else {
-            out.force(Record::Abort(ProcessSet::EMPTY));
-        }
+        Self::record(cx, Decision::Abort, out);
         out.send(COORDINATOR, No);
     }
 
@@ -246,14 +244,13 @@ impl Participant {
         self.locks = false;
     }
 
-    /// R* 2.1, phase 2: an ACK says that the decision is on disk. R* 3 and 4: a decision that
-    /// equals the presumption is not acknowledged, so its record need not be forced.
+    /// R* 2.1, phase 2: an ACK says that the decision is on disk.
     fn record(cx: Cx<'_>, decision: Decision, out: &mut Out) {
         let record = match decision {
             Decision::Commit => Record::Commit(ProcessSet::EMPTY),
             Decision::Abort => Record::Abort(ProcessSet::EMPTY),
         };
-        if cx.config.presumption.acknowledges(decision) {
+        if cx.config.forces(decision) {
             out.force(record);
         } else {
             out.append(record);
@@ -287,7 +284,7 @@ impl Participant {
         let others = match cx.config.termination {
             Termination::Coordinator => ProcessSet::one(COORDINATOR),
             Termination::Cooperative => cx.setup.ids().collect::<ProcessSet>().without(me),
-            Termination::Nobody => return,
+            Termination::Nobody | Termination::Scan => return,
         };
 
         if timer.attempt == 0 {
@@ -354,7 +351,7 @@ impl RoleMachine<TwoPhase> for Participant {
     fn awaits(&self, _cx: Cx<'_>, timer: Wait) -> ProcessSet {
         match timer {
             Wait::Request | Wait::Decision => ProcessSet::one(COORDINATOR),
-            Wait::Votes | Wait::Acks | Wait::Recovery => ProcessSet::EMPTY,
+            Wait::Votes | Wait::Acks | Wait::Recovery | Wait::Scan => ProcessSet::EMPTY,
         }
     }
 }

@@ -2,6 +2,7 @@
 
 mod coordinator;
 mod participant;
+mod scan;
 
 use super::{
     Config,
@@ -48,6 +49,16 @@ clauses! {
     Resume,
     /// The coordinator restarts with nothing left to do.
     Restart,
+    /// The coordinator asks for the states of the branches.
+    Scan,
+    /// A scan finds a prepared branch during the voting.
+    SkipLive,
+    /// A scan finds a prepared branch of a transaction that the coordinator has decided.
+    ResolveDecided,
+    /// A scan finds a prepared branch of a transaction that the coordinator does not know.
+    ResolveUnknown,
+    /// A scan finds a finished branch.
+    StrikeOff,
 
     /// The first participant begins the commit.
     Initiate,
@@ -97,6 +108,12 @@ clauses! {
     RecoverDecided,
     /// A participant restarts with an empty log.
     RecoverEmpty,
+    /// A scan reaches a participant that may still prepare.
+    ReportActive,
+    /// A scan reaches a participant in doubt.
+    ReportPrepared,
+    /// A scan reaches a participant whose branch has ended.
+    ReportFinished,
 }
 
 const ASSUMPTION: &str = "These rules assume that logs survive crashes, and that a row’s changes \
@@ -108,8 +125,8 @@ const ASSUMPTION: &str = "These rules assume that logs survive crashes, and that
 pub fn wording(config: Config, votes: &[WorkOutcome]) -> Wording {
     let sheet = Sheet { config, has_reader: votes.contains(&WorkOutcome::ReadOnly) };
     Wording { phases: Some(Phases::Two), ..Wording::assuming(ASSUMPTION) }
-        .role("Checkout, the coordinator", sheet.coordinator())
-        .role("Each database", sheet.participant())
+        .role("Checkout, the coordinator", [sheet.coordinator(), sheet.scanning()].concat())
+        .role("Each database", [sheet.participant(), sheet.scanned()].concat())
 }
 
 #[derive(Clone, Copy)]

@@ -54,6 +54,8 @@ pub enum Keyword {
     Inquiry,
     /// Asks for the receiver's state.
     Poll,
+    /// An XA transaction manager asks for the prepared branches.
+    Scan,
     /// Reports that the sender is in doubt.
     Uncertain,
     /// Any other answer to a poll from a process that has not decided.
@@ -76,6 +78,7 @@ impl Keyword {
             ("ACK", _) => Self::Ack,
             ("INQUIRY", _) => Self::Inquiry,
             ("STATE-REQ", _) => Self::Poll,
+            ("RECOVER", false) => Self::Scan,
             ("UNCERTAIN", _) => Self::Uncertain,
             ("PRE-COMMITTED", _) | ("STATE", true) => Self::State,
             ("READ", true) => Self::Read,

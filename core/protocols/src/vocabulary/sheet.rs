@@ -239,6 +239,11 @@ impl Line {
         self
     }
 
+    /// Removes every choice from the menu.
+    pub(crate) fn without_menu(self) -> Self {
+        Self { offers: Vec::new(), mistakes: Vec::new(), brief: None, ..self }
+    }
+
     /// Returns the line's mistake, if the run makes one.
     pub fn made_mistake(&self) -> Option<&Wrong> {
         self.mistakes.iter().find(|mistake| mistake.is_made)

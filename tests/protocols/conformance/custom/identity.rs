@@ -160,6 +160,10 @@ fn a_built_in_protocol_keeps_its_verdicts_when_it_is_wrapped_as_a_custom_protoco
     for entry in LIBRARY {
         let built_in = entry.scenario();
         let Some(protocol) = custom(built_in.protocol.info().id) else { continue };
+        // Only a built-in protocol can act when it restarts with an empty log, as a scan must.
+        if built_in.info().variant_of(&built_in.options).id == "xa-scan" {
+            continue;
+        }
         let wrapped = match (Draft { protocol, ..built_in.draft() }).build() {
             Err(why) if why.to_string().contains("`host` of its own") => continue,
             result => result.unwrap(),

@@ -6,7 +6,7 @@ use coordinator_engine::{
     analysis::verdict::Verdict,
     explore::{
         Budget, Goal, Query, QueryResult, Timing, explore,
-        fault_matrix::{Cell, CellSearch, FaultClass, ROWS, Row},
+        fault_matrix::{Cell, CellSearch, FaultClass, ROWS, Row, SearchBounds},
     },
     registry::ProtocolId,
     scenario::Link,
@@ -103,8 +103,8 @@ fn fault_matrix_cells_with_few_states_match_the_stored_results() {
 }
 
 #[test]
-fn every_fault_matrix_cell_is_checked_with_three_participants_and_never_with_only_one() {
-    for (row, class) in cells() {
+fn every_cell_without_replicas_is_checked_with_three_participants_and_never_with_only_one() {
+    for (row, class) in cells().filter(|(row, _)| row.extent != SearchBounds::Groups) {
         let sizes = |goal| -> Vec<usize> {
             let queries = class.queries(row, goal, Limits::default());
             queries.iter().map(|it| it.scenario.votes.len()).collect()
@@ -132,6 +132,8 @@ fn a_fault_matrix_cell_states_the_bounds_of_each_result_without_a_counterexample
     let blocking = "Blocking is checked for 2 participants, all voting YES.";
     assert_eq!(bounds("3pc", FaultClass::Asynchrony), [blocking]);
     assert_eq!(bounds("3pc-course-abort", FaultClass::CrashRecovery), [""; 0]);
+    let election = "Safety is checked for 1 participant (one early election), all voting YES.";
+    assert_eq!(bounds("2pc-replicated", FaultClass::Asynchrony), [election]);
 }
 
 #[test]

@@ -47,6 +47,10 @@ fn calm(scenario: &Scenario) -> Draft {
         draft.votes.truncate(1);
         draft = draft.with_option("faults", 0).with_option("rounds", 1);
     }
+    if draft.info().option("terms").is_some() {
+        draft.votes.truncate(1);
+        draft = draft.with_option("terms", 2);
+    }
     if draft.info().id == "3pc" {
         draft.votes.truncate(2);
     }

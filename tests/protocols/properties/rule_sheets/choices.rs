@@ -55,7 +55,8 @@ fn search(run: &Scenario) -> QueryResult {
 
 fn assert_survival(participants: u8, changes: usize) {
     let mut failures = Vec::new();
-    for protocol in with_sheets() {
+    // Every choice of replicated two-phase commit is a mistake.
+    for protocol in with_sheets().filter(|it| it.info().id != "2pc-replicated") {
         let id = protocol.info().id;
         let runs = unmarked(searchable(protocol, participants), changes);
         assert!(runs.len() > 1, "{id} offers no choice");

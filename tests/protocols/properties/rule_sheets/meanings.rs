@@ -17,8 +17,9 @@ use coordinator_engine::{
 use coordinator_explain::rule_sheet::{RuleFiring, RuleText};
 
 /// The id of each protocol, and its meanings.
-const FILES: [(&str, &str); 6] = [
+const FILES: [(&str, &str); 7] = [
     ("2pc", include_str!("meanings/2pc.txt")),
+    ("2pc-replicated", include_str!("meanings/2pc-replicated.txt")),
     ("3pc", include_str!("meanings/3pc.txt")),
     ("3pc-quorum", include_str!("meanings/3pc-quorum.txt")),
     ("paxos-commit", include_str!("meanings/paxos-commit.txt")),

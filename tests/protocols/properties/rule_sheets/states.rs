@@ -10,7 +10,7 @@ use coordinator_engine::{
     trace::Trace,
 };
 use coordinator_explain::rule_sheet::{RuleFiring, RuleFirings, RuleLine, RuleSheet};
-use coordinator_protocols::protocol::{ProcessId, Role};
+use coordinator_protocols::protocol::{Note, ProcessId, Role};
 
 use super::meanings::record_kind;
 
@@ -59,7 +59,13 @@ pub(super) fn check(trace: &Trace, sheet: &RuleSheet, firings: &RuleFirings) -> 
                 is_first && own.any(|event| event.process() == Some(process) && is_wanted(event))
             };
 
-            if has(|event| matches!(event, Event::Recovered { .. })) {
+            // A new leader continues as after a restart.
+            if has(|it| {
+                matches!(
+                    it,
+                    Event::Recovered { .. } | Event::Noted { note: Note::Leads { .. }, .. }
+                )
+            }) {
                 chain = Chain::at(&["Crashed"]);
             }
             let ends_work = has(|event| matches!(event, Event::WorkEnded { .. }));

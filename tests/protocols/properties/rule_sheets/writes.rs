@@ -49,7 +49,9 @@ fn refer_to(words: &[&str], record: &str) -> bool {
     let is_synonym =
         |word| SYNONYMS.iter().any(|(kind, all)| *kind == record && all.contains(word));
     let is_pronoun = matches!(words, ["it" | "that", ..] | ["and", _, "it", ..]);
-    is_pronoun || words.contains(&record) || words.iter().any(is_synonym)
+    // A replica's copy of the log may end in any record.
+    let is_copy = words.iter().any(|word| matches!(*word, "copy" | "copies"));
+    is_pronoun || is_copy || words.contains(&record) || words.iter().any(is_synonym)
 }
 
 #[test]

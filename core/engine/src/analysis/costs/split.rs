@@ -100,7 +100,7 @@ fn outcome_records(trace: &Trace, cursor: u32, convention: Convention) -> u32 {
 
     // A participant that votes NO or replaces the coordinator makes the outcome with its record.
     // The messages of a user's protocol need not say which of them are decisions.
-    let participants = trace.setup.workers();
+    let participants = trace.setup.with_replicas(trace.setup.workers());
     let mut told = if trace.setup.is_built_in() { ProcessSet::EMPTY } else { participants };
     let mut records = 0;
     for event in trace.events_until(cursor) {
@@ -108,7 +108,7 @@ fn outcome_records(trace: &Trace, cursor: u32, convention: Convention) -> u32 {
             Event::Received { process, message }
                 if trace.messages[message.index()].phase == Phase::Decision =>
             {
-                told.insert(process);
+                told = told.union(trace.setup.replicas_of(process));
             }
             Event::Wrote { process, purpose: Purpose::Decision, forced: true, .. } => {
                 records += u32::from(told.intersection(participants).contains(process));
@@ -131,6 +131,8 @@ impl ClosingWords {
     pub fn of(trace: &Trace) -> Self {
         let sent = trace.messages.iter().find(|message| message.phase == Phase::Acknowledgement);
         let acknowledgement = match sent {
+            // Most of these messages replicate the records that the ACKs confirm.
+            _ if trace.setup.is_replicated() => "closing message",
             // A user's protocol may have several such messages, with names of any length.
             Some(message) if trace.setup.is_built_in() => &*message.name,
             _ => "ACK",

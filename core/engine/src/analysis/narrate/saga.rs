@@ -54,6 +54,8 @@ pub(super) fn noted(trace: &Trace, note: Note) -> Option<String> {
         | Note::Waits { .. }
         | Note::Undid { .. }
         | Note::Keeps
+        | Note::Leads { .. }
+        | Note::StepsDown
         | Note::Forgot { .. }
         | Note::Broken { .. }
         | Note::Ended { .. } => return None,

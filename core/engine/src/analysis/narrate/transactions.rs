@@ -50,6 +50,8 @@ pub(super) fn noted(trace: &Trace, process: ProcessId, note: Note) -> Option<Str
         | Note::Refused { .. }
         | Note::Parked { .. }
         | Note::Keeps
+        | Note::Leads { .. }
+        | Note::StepsDown
         | Note::Forgot { .. }
         | Note::Broken { .. } => return None,
     })

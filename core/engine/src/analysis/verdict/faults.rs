@@ -4,7 +4,6 @@ use alloc::{format, string::String};
 
 use coordinator_protocols::protocol::ProcessSet;
 
-use super::subject;
 use crate::{event::Event, trace::Trace};
 
 /// The crashes and cuts currently in effect.
@@ -50,11 +49,17 @@ impl Unrepaired {
     /// Returns the failure as a clause: `C is down`.
     pub(super) fn clause(self, trace: &Trace) -> String {
         match self {
-            Self::Down(down) => subject(trace, down, "is down", "are down"),
+            Self::Down(down) => {
+                let verb = if down.len() == 1 { "is" } else { "are" };
+                format!("{} {verb} down", trace.setup.display_names(down))
+            }
             Self::Cut => "the network is partitioned".into(),
             Self::Failing(failing) => {
                 let work = trace.scenario.info().family.work_verb();
-                format!("attempts by {} to {work} keep failing", trace.setup.display_names(failing))
+                format!(
+                    "attempts by {} to {work} keep failing",
+                    trace.of_groups().setup.display_names(failing)
+                )
             }
         }
     }

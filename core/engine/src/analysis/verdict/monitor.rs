@@ -18,6 +18,7 @@ use super::{
 };
 use crate::{
     event::{Event, Loss, MessageId},
+    leadership::Leadership,
     program::{RunKind, SetupExt},
 };
 
@@ -158,8 +159,13 @@ impl Monitor {
     }
 
     /// Returns a copy that is to see only the events of one process, or `None` if the family's
-    /// rules depend on the order of events at different processes. See [`Summary`].
+    /// rules, or the leaders of groups, depend on the order of events at different processes. See
+    /// [`Summary`].
     pub(crate) fn isolated(&self, setup: &Setup, id: ProcessId) -> Option<Self> {
+        if setup.is_replicated() {
+            return None;
+        }
+
         let mut monitor = self.clone();
         let Memory::AtomicCommit(observed) = &mut monitor.memory else { return None };
         observed.isolate(setup, id);
@@ -357,6 +363,12 @@ impl Monitor {
             Memory::AtomicCommit(observed) => observed.promised,
             Memory::Transactions(_) | Memory::Saga(_) | Memory::Workflow(_) => ProcessSet::EMPTY,
         }
+    }
+
+    /// Returns the leaders of the groups, if the run is one of replicas.
+    pub(crate) fn leadership(&self, setup: &Setup) -> Option<&Leadership> {
+        let Memory::AtomicCommit(observed) = &self.memory else { return None };
+        setup.is_replicated().then_some(&observed.leadership)
     }
 
     /// Returns the processes, or transactions, that have ever made this decision.

@@ -20,6 +20,8 @@ pub enum SearchBounds {
     Quorums,
     /// Paxos Commit, whose ballots multiply the state space.
     Ballots,
+    /// Replicated groups, whose six replicas allow only one participant and one crash.
+    Groups,
 }
 
 impl SearchBounds {
@@ -31,6 +33,9 @@ impl SearchBounds {
             Self::Ballots => {
                 Some("There are three acceptors, and each of the two leaders may start one ballot.")
             }
+            Self::Groups => Some(
+                "Each group has three replicas and one election. After a repair or with early timeouts, the groups take turns.",
+            ),
         }
     }
 
@@ -39,6 +44,7 @@ impl SearchBounds {
         match self {
             Self::Whole | Self::Quorums => &[],
             Self::Ballots => &[("rounds", 1)],
+            Self::Groups => &[("terms", 2)],
         }
     }
 }
@@ -80,6 +86,17 @@ const COMPETING_BALLOTS: Exception = blocking(
     "Blocking is not checked, because a restart leads to competing ballots, which produce too many states even with two participants.",
     &[],
 );
+const MINORITY_OF_REPLICAS: Exception = Exception {
+    why: "One crash is checked instead of two, because a group of three replicas tolerates only one.",
+    blocking: None,
+    blocked: None,
+};
+
+const FEW_TIMEOUTS: Exception = blocking(
+    "Blocking is not checked, because unlimited early timeouts produce too many states.",
+    &[],
+);
+
 const UNACKNOWLEDGED: Exception = Exception {
     why: "After a disagreement, the coordinator can wait forever for an acknowledgement. It has already decided, so \
         it is not blocked: only a process that is in doubt can be.",
@@ -88,13 +105,15 @@ const UNACKNOWLEDGED: Exception = Exception {
 };
 
 pub(super) fn exception(row: &Row, class: FaultClass) -> Option<&'static Exception> {
-    use FaultClass::{AsynchronyAndCrash, CrashRecovery, CrashStop, Omission};
+    use FaultClass::{Asynchrony, AsynchronyAndCrash, CrashRecovery, CrashStop, Omission};
     Some(match (row.extent, row.variant, class) {
         (SearchBounds::Quorums, _, CrashRecovery) => &QUORUM_RECOVERY,
         (SearchBounds::Quorums, _, AsynchronyAndCrash) => &QUORUM_ASYNCHRONY,
         (SearchBounds::Ballots, _, CrashStop) => &MINORITY_CRASH,
         (SearchBounds::Ballots, _, Omission) => &SINGLE_LOSS,
         (SearchBounds::Ballots, _, CrashRecovery | AsynchronyAndCrash) => &COMPETING_BALLOTS,
+        (SearchBounds::Groups, _, CrashStop | CrashRecovery) => &MINORITY_OF_REPLICAS,
+        (SearchBounds::Groups, _, Asynchrony | AsynchronyAndCrash) => &FEW_TIMEOUTS,
         (_, "2pc-unilateral", _) if class > CrashStop => &UNACKNOWLEDGED,
         _ => return None,
     })
@@ -119,6 +138,11 @@ pub(super) fn cases(row: &Row, class: FaultClass, goal: &Goal) -> Vec<Case> {
     }
 
     let (budgets, timing) = class.budgets();
+    if row.extent == SearchBounds::Groups {
+        let budgets = of_groups(class, budgets).into_iter();
+        return budgets.map(|budget| (row.participants, budget, timing)).collect();
+    }
+
     // A search for blocking cannot stop early, and no monotonic proof applies to the other classes.
     // It is largest where a protocol is unsafe, so those cells grow only to confirm a published
     // result.
@@ -128,4 +152,14 @@ pub(super) fn cases(row: &Row, class: FaultClass, goal: &Goal) -> Vec<Case> {
 
     let larger = (grows && row.participants < REALISTIC).then_some((REALISTIC, budgets[0], timing));
     budgets.iter().map(|budget| (row.participants, *budget, timing)).chain(larger).collect()
+}
+
+/// Returns those of the usual budgets with which a search of replicated groups finishes.
+fn of_groups(class: FaultClass, usual: Vec<Budget>) -> Vec<Budget> {
+    match class {
+        FaultClass::Omission | FaultClass::Partition => usual,
+        FaultClass::Asynchrony => [Budget::ELECTION].into(),
+        FaultClass::AsynchronyAndCrash => [Budget { timeouts: Some(1), ..usual[0] }].into(),
+        _ => usual[..1].into(),
+    }
 }

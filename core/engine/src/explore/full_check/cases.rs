@@ -20,7 +20,7 @@ const TOLERATED_FAULTS: &str = "faults";
 /// Returns the cases of a size. There are several only if the votes are given, and differ.
 pub(super) fn of_size(query: &Query, size: Size) -> Vec<Scenario> {
     let mut draft = query.scenario.undisturbed_draft();
-    if size == Size::SmallWithFewRetries {
+    if matches!(size, Size::SmallWithFewRetries | Size::OneWithFewRetries) {
         for (option, least) in query.reducible_options() {
             draft.options.set(option, least);
         }
@@ -37,7 +37,7 @@ pub(super) fn of_size(query: &Query, size: Size) -> Vec<Scenario> {
     let fewest = match size {
         Size::Given | Size::AtLeast(_) => given,
         Size::Small | Size::SmallWithFewRetries => FEWEST,
-        Size::One => 1,
+        Size::One | Size::OneWithFewRetries => 1,
     };
     // Some options need more participants, and a workflow needs all of its services.
     for participants in fewest.min(given)..=given {

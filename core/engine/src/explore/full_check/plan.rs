@@ -8,7 +8,10 @@ mod stores;
 
 use alloc::vec::Vec;
 
-use coordinator_protocols::protocol::{Assumption, ProtocolFamily};
+use coordinator_protocols::{
+    protocol::{Assumption, ProtocolFamily},
+    vocabulary::replication,
+};
 
 use crate::{
     explore::{Budget, Goal, Timing},
@@ -46,6 +49,8 @@ pub(super) enum Size {
     SmallWithFewRetries,
     /// One participant or shard.
     One,
+    /// One participant, with the fewest retries that still tolerate a fault.
+    OneWithFewRetries,
 }
 
 /// The consequence of a search that does not finish.
@@ -160,6 +165,20 @@ const PAXOS_COMMIT: [Row; 3] = [
     row(Size::SmallWithFewRetries, Budget { crashes: 1, ..NONE }).best_effort(100_000),
 ];
 
+pub(super) const EARLY_ELECTION: Row =
+    row(Size::OneWithFewRetries, Budget::ELECTION).with_early_timeouts();
+
+/// Six replicas already have more states than the other protocols at their largest. A partition
+/// that heals has five times as many as one that lasts, so only the random runs heal theirs.
+const REPLICATED: [Row; 6] = [
+    row(Size::OneWithFewRetries, Budget { rivals: 1, ..NONE }),
+    row(Size::OneWithFewRetries, CRASH),
+    row(Size::OneWithFewRetries, Budget { cuts: 1, ..NONE }),
+    EARLY_ELECTION,
+    VOTES.best_effort(100_000),
+    row(Size::SmallWithFewRetries, Budget { crashes: 1, ..NONE }).best_effort(60_000),
+];
+
 /// A shard that restarts has no proof, and concurrent transactions allow few faults on two shards.
 const BUILT_IN_STORE: [Row; 4] = [
     VOTES,
@@ -210,6 +229,7 @@ pub(super) fn rows(scenario: &Scenario) -> Vec<Row> {
         (_, ProtocolFamily::Transactions) if scenario.program.is_some() => stores::rows(),
         _ if !scenario.is_built_in() => USUAL.into(),
         (_, ProtocolFamily::Transactions) => BUILT_IN_STORE.into(),
+        (replication::ID, _) => REPLICATED.into(),
         ("paxos-commit", _) => PAXOS_COMMIT.into(),
         ("3pc-quorum", _) => QUORUM_COMMIT.into(),
         _ => USUAL.into(),

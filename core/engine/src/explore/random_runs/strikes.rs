@@ -32,7 +32,7 @@ const MAX_STRIKES: u32 = 6;
 /// The number of points that are tried for a strike, since most kinds are possible only at some.
 const MAX_POINTS: usize = 12;
 /// The most steps that follow a strike.
-const MAX_STEPS: usize = 600;
+const MAX_STEPS: u32 = 600;
 /// The weight of an ordinary step. A message that is held back has the weight 1.
 const USUAL: u32 = 1 << 12;
 
@@ -162,7 +162,7 @@ impl<'a, 'model> Strikes<'a, 'model> {
     /// Takes random steps until everything is repaired, and the protocol stops or repeats itself.
     fn run_to_end(&mut self) {
         let (mut seen, mut progress) = (BTreeSet::new(), self.walker.walk.steps.len());
-        for _ in 0..MAX_STEPS {
+        for _ in 0..MAX_STEPS * self.walker.stretch() {
             let is_stalled = self.walker.walk.steps.len() > progress + MAX_REPEATS;
             let Some(choice) = self.next(is_stalled) else { break };
             self.walker.take(choice);

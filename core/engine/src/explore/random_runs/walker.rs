@@ -19,7 +19,7 @@ pub(super) type Walk = Path<State, Move>;
 
 /// The maximum number of random steps in a walk, and of the steps after them.
 const MAX_RANDOM_STEPS: u32 = 160;
-const MAX_CALM_STEPS: usize = 400;
+const MAX_CALM_STEPS: u32 = 400;
 /// The number of steps without a new state after which the protocol is suspected of retrying
 /// forever.
 pub(super) const MAX_REPEATS: usize = 24;
@@ -46,10 +46,16 @@ pub(super) struct Walker<'a> {
 
 impl<'a> Walker<'a> {
     pub(super) fn new(model: &'a mut Packed<32>) -> Self {
+        model.0.takes_turns = false;
         let mut initial = [0; _];
         model.initial(|state| initial = state);
         let is_at_goal = model.invariants().iter().any(|it| !(it.holds)(model, initial));
         Self { model, walk: Path { initial, steps: Vec::new() }, is_at_goal, taken: 0 }
+    }
+
+    /// Returns the factor for the limits on steps. A commit between groups takes three times as many.
+    pub(super) fn stretch(&self) -> u32 {
+        if self.model.0.is_replicated() { 3 } else { 1 }
     }
 
     fn state(&self) -> State {
@@ -88,7 +94,7 @@ impl<'a> Walker<'a> {
     /// Takes random steps.
     pub(super) fn wander(&mut self, random: &mut Random) {
         let weights = Weights::draw(random);
-        for _ in 0..MAX_RANDOM_STEPS >> random.below(5) {
+        for _ in 0..(MAX_RANDOM_STEPS * self.stretch()) >> random.below(5) {
             let choices = self.choices(Offer::All);
             let total: u32 = choices.iter().map(|it| weights.of(it.0.step)).sum();
             // The extra weight lets a run that has ended stop before it has used every fault.
@@ -106,7 +112,7 @@ impl<'a> Walker<'a> {
     /// Continues without faults. Timers fire in turn, and only if nothing else can happen.
     pub(super) fn finish(&mut self) -> Ending {
         let (mut seen, mut progress, mut fired) = (BTreeSet::new(), self.walk.steps.len(), 0);
-        for _ in 0..MAX_CALM_STEPS {
+        for _ in 0..MAX_CALM_STEPS * self.stretch() {
             let mut choices = self.choices(Offer::None);
             choices.retain(|it| it.0.step.fault().is_none());
             let is_timer = |it: &&(Move, State)| matches!(it.0.step, ScheduleStep::Fire(..));

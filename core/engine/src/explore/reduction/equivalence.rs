@@ -11,13 +11,10 @@
 
 use alloc::{vec, vec::Vec};
 
-use coordinator_protocols::protocol::{FactValue, ProcessId, ProcessSet, Setup};
+use coordinator_protocols::protocol::{FactValue, ProcessId, ProcessSet, Setup, Status};
 
 use super::{Automaton, Class, Future, Transition, dead_messages::LiveMessages};
-use crate::{
-    explore::schedules::{Activity, Interner, NodeView, Processes, Stimulus},
-    world::unobserved,
-};
+use crate::explore::schedules::{Activity, Interner, NodeView, Processes, Stimulus};
 
 /// The limit on the rounds of [`refine`], and on the total length of their signatures.
 const MAX_ROUNDS: usize = 300;
@@ -83,7 +80,7 @@ pub(super) fn appearance(
     view.records = 0;
     view.status.facts.retain(|fact| matches!(fact.value, FactValue::Spent(_)));
     if view.activity == Activity::Down {
-        view.status = unobserved("");
+        view.status = Status::unobserved("");
     }
     // Only the timers of a user's protocol can starve.
     if setup.is_built_in() {

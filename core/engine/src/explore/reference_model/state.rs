@@ -7,11 +7,8 @@ use coordinator_protocols::protocol::{Decision, ProcessId, ProcessSet, Runnable,
 
 use super::{Envelope, Target};
 use crate::{
-    analysis::verdict::Monitor,
-    fault::Budget,
-    goal::StateView,
-    program::AttemptHorizons,
-    world::{Node, unobserved},
+    analysis::verdict::Monitor, fault::Budget, goal::StateView, program::AttemptHorizons,
+    world::Node,
 };
 
 /// A state of the reference model: the processes, the network and the remaining fault budget. It
@@ -45,7 +42,7 @@ impl<P: Runnable> State<P> {
     #[must_use]
     pub fn unobserved(mut self) -> Self {
         for node in &mut self.nodes {
-            node.status = unobserved("");
+            node.status = Status::unobserved("");
         }
         self.monitor.forget_states();
         self
@@ -116,7 +113,11 @@ impl<P: Runnable> StateView for Seen<'_, P> {
         self.setup
     }
 
-    fn status(&self, id: ProcessId) -> Option<&Status> {
+    fn monitor(&self) -> &Monitor {
+        &self.state.monitor
+    }
+
+    fn own_status(&self, id: ProcessId) -> Option<&Status> {
         let node = self.state.node(id);
         node.running.is_some().then_some(&node.status)
     }

@@ -7,7 +7,7 @@ use coordinator_protocols::protocol::{ProcessId, ProcessSet, Setup};
 use crate::{explore::QueryError, fault::Budget};
 
 /// The maximum number of machines for which all partitions are tried. Beyond it, only single
-/// machines are isolated.
+/// machines and whole groups of replicas are isolated.
 pub const MAX_SPLIT_MACHINES: usize = 8;
 /// The maximum number of machines in a search with partial cuts. Six machines already allow 903
 /// cuts.
@@ -43,7 +43,8 @@ pub(super) fn possible(setup: &Setup, budget: &Budget) -> Vec<Cut> {
         return vec![];
     }
     if machines.len() > MAX_SPLIT_MACHINES {
-        return machines.into_iter().map(split).collect();
+        let groups = setup.groups().iter().map(|group| group.replicas);
+        return machines.into_iter().chain(groups).map(split).collect();
     }
     if !budget.partial_cuts {
         return groups(&machines[1..]).into_iter().map(split).collect();

@@ -83,12 +83,7 @@ impl Schedules {
                 );
             }
         } else if self.target.is_about_blocking() {
-            let promised = (!self.setup.is_built_in()).then(|| self.rest(state).monitor.promised());
-            for id in self.setup.ids().filter(|id| self.is_up(state, *id)) {
-                let in_doubt =
-                    self.node(state, id).in_doubt || promised.is_some_and(|it| it.contains(id));
-                open.0 |= u64::from(in_doubt) << id.0;
-            }
+            open.0 |= bounded::<u64>(self.in_doubt(state).bits());
             open.0 |= if facts.waits { UNFINISHED } else { 0 };
         }
 
@@ -101,6 +96,19 @@ impl Schedules {
         }
 
         open
+    }
+
+    /// Returns the running processes, or groups, that are in doubt.
+    fn in_doubt(&self, state: &Row) -> ProcessSet {
+        let monitor = &self.rest(state).monitor;
+        if let Some(leadership) = monitor.leadership(&self.setup) {
+            return leadership.in_doubt(&self.setup, |id| self.is_up(state, id));
+        }
+
+        let promised =
+            if self.setup.is_built_in() { ProcessSet::EMPTY } else { monitor.promised() };
+        let running = self.setup.ids().filter(|id| self.is_up(state, *id));
+        running.filter(|id| self.node(state, *id).in_doubt || promised.contains(*id)).collect()
     }
 
     /// Returns whether a process is doing work that the scenario's votes let fail every time.

@@ -200,6 +200,9 @@ pub(in crate::explore) trait Processes {
     /// Returns `true` only if receiving a message would change nothing. This is much faster than
     /// [`Self::react`].
     fn ignores(&self, setup: &Setup, id: ProcessId, node: u32, envelope: u32) -> bool;
+    /// Returns `true` only if a message cannot affect a state or a later one before the next restart.
+    fn is_obsolete(&self, node: u32, envelope: u32) -> bool;
+
     /// Returns the processes whose replies a timer of this kind awaits in this state.
     fn awaits(&self, setup: &Setup, id: ProcessId, node: u32, kind: u8) -> ProcessSet;
     /// Returns the remaining receivers of the broadcast that a state sends next, in order.

@@ -318,6 +318,11 @@ impl<P: Runnable> Processes for ProcessesOf<P> {
         out.drain().next().is_none() && state == running.state
     }
 
+    fn is_obsolete(&self, node: u32, envelope: u32) -> bool {
+        let running = self.nodes.value(node).node.running.as_ref();
+        running.is_some_and(|it| P::is_obsolete(&it.state, &self.envelopes.value(envelope).message))
+    }
+
     fn awaits(&self, setup: &Setup, id: ProcessId, node: u32, kind: u8) -> ProcessSet {
         let running = self.nodes.value(node).node.running.as_ref();
         running.map_or(ProcessSet::EMPTY, |running| running.awaits(setup, id, kind))

@@ -22,7 +22,7 @@ use crate::explore::reduction::{Future, Tables};
 #[derive(Clone)]
 pub(in crate::explore) enum Reduction {
     None,
-    /// Compacts logs and discards undeliverable messages.
+    /// Compacts logs, and discards undeliverable and obsolete messages.
     Undeliverable,
     /// Also merges equivalent local states and discards dead messages.
     Tables(Rc<Tables>),
@@ -85,7 +85,12 @@ impl Schedules {
             return true;
         }
 
-        let Reduction::Tables(tables) = &self.recipe.reduction else { return false };
+        let Reduction::Tables(tables) = &self.recipe.reduction else {
+            // Replicas have no tables. Their timers do not depend on what was lost.
+            return self.setup.is_replicated()
+                && !restarting.contains(to)
+                && self.transitions.processes.borrow().is_obsolete(node(state, to), envelope);
+        };
         // Timers that await a process also react to the loss or arrival of a message that its
         // receiver ignores.
         let affects_timers = self.timer_rule == TimerRule::Awaited

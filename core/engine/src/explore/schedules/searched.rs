@@ -3,7 +3,7 @@
 use coordinator_protocols::protocol::{Decision, ProcessId, ProcessSet, Setup, Status};
 
 use super::{REST, Row, Schedules, processes::Activity};
-use crate::goal::StateView;
+use crate::{analysis::verdict::Monitor, goal::StateView};
 
 /// A state and its blocked processes.
 pub(super) struct Searched<'a> {
@@ -17,7 +17,11 @@ impl StateView for Searched<'_> {
         &self.schedules.setup
     }
 
-    fn status(&self, id: ProcessId) -> Option<&Status> {
+    fn monitor(&self) -> &Monitor {
+        &self.schedules.rest(self.state).monitor
+    }
+
+    fn own_status(&self, id: ProcessId) -> Option<&Status> {
         let node = self.schedules.node(self.state, id);
         (node.activity != Activity::Down).then_some(&node.status)
     }

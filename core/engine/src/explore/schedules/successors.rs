@@ -79,9 +79,11 @@ impl Schedules {
         }
 
         let flights: Vec<u32> = self.networks.value(state[NETWORK]).to_vec();
+        let in_turn = self.group_in_turn(&state, &flights);
         for (place, envelope) in flights.iter().enumerate() {
+            let waits = in_turn.is_some() && self.group_around(*envelope) != in_turn;
             // Copies of a message are adjacent, and have the same successors.
-            if place == 0 || flights[place - 1] != *envelope {
+            if !waits && (place == 0 || flights[place - 1] != *envelope) {
                 self.removals(&state, &flights, *envelope, |schedules, state, taken| {
                     schedules.deliver(state, *envelope, taken, found);
                 });
@@ -224,6 +226,7 @@ impl Schedules {
         for kind in node.timers.clone() {
             if self.may_fire(state, id, kind, flights)
                 && !self.is_deferred(state, id, kind, flights)
+                && !self.is_beside_election(state, kind)
             {
                 let turn = EnvironmentStep::Timeout { is_idle: self.is_idle(state) };
                 let after = self.reacted(*state, id, Stimulus::Fire(kind), None, turn);
@@ -330,7 +333,7 @@ impl Schedules {
 
     /// Lets another transaction ask for rows.
     fn compete(&mut self, state: Row, found: Found<'_>) {
-        for id in self.setup.workers() {
+        for id in self.setup.with_replicas(self.setup.workers()) {
             let node = self.node(&state, id);
             if node.activity != Activity::Down && node.rival == Rival::Absent {
                 let turn = EnvironmentStep::Fault(FaultKind::Rival);
@@ -350,7 +353,7 @@ impl Schedules {
     }
 
     fn recover(&mut self, state: &Row, id: ProcessId, found: Found<'_>) {
-        if self.rest(state).left.recoveries == 0 {
+        if self.rest(state).left.recoveries == 0 || !self.may_repair(state) {
             return;
         }
         let down: Vec<ProcessId> =
@@ -416,7 +419,7 @@ impl Schedules {
             }
         }
 
-        if left.heals > 0 && is_cut {
+        if left.heals > 0 && is_cut && self.may_repair(&state) {
             let after = self.turned(state, EnvironmentStep::Heal, None);
             found(ScheduleStep::Fault(Fault::Heal), after);
         }

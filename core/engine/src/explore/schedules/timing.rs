@@ -12,6 +12,9 @@
 //! even if a restart falls between two timeouts, because no deadline is strict (Henzinger, Manna,
 //! Pnueli, 1992).
 //!
+//! Where the query [separates timeouts](Query::separates_timeouts), a timer fires only while no message
+//! is in flight. Replicas have so many timers that overlapping retries leave no search that finishes.
+//!
 //! Where the query [orders timeouts](Query::orders_timeouts), a timer that no fault
 //! justifies also waits while a process that it awaits has a timer, unless every timer would wait.
 //! This rule reads only the budget and each process's state name, timers and awaited processes,
@@ -40,6 +43,8 @@ pub(super) enum TimerRule {
     /// Every process that it awaits is down, cut off or has lost a message; or nothing else can
     /// happen.
     Awaited,
+    /// The whole system is idle.
+    Idle,
     /// The whole system has been idle at some point since it was armed.
     Overdue,
     /// Its declared length has passed since it was armed.
@@ -50,6 +55,7 @@ impl TimerRule {
     pub(super) fn of(query: &Query) -> Self {
         match query.timing {
             Timing::Synchronous if query.follows_timer_lengths() => Self::Due,
+            Timing::Synchronous if query.separates_timeouts() => Self::Idle,
             Timing::Synchronous => Self::Awaited,
             Timing::Asynchronous => Self::Always,
         }
@@ -65,6 +71,7 @@ impl Schedules {
             TimerRule::Overdue | TimerRule::Due => {
                 return self.node(state, id).overdue.contains(&kind);
             }
+            TimerRule::Idle => return self.is_idle(state),
             TimerRule::Awaited => {}
         }
 

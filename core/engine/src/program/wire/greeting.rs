@@ -285,7 +285,7 @@ impl Declarations {
                 Role::Client => ("T", Some(transactions)),
                 Role::Acceptor => ("a", Some(ACCEPTORS)),
                 _ if self.family == ProtocolFamily::AtomicCommit => ("p", Some(participants)),
-                Role::Participant | Role::Service => ("s", Some(participants)),
+                Role::Participant | Role::Service | Role::Replica => ("s", Some(participants)),
             };
             for number in 1..=count.unwrap_or(1) {
                 let name = count.map_or_else(|| prefix.into(), |_| format!("{prefix}{number}"));

@@ -213,7 +213,8 @@ impl<'a> Counterparts<'a> {
         }
 
         let main = led.unwrap_or_else(|| usize::from(sides[1].len() > sides[0].len()));
-        sides[1 - main] = machines(self.to, sides[1 - main]).without(sides[main]);
+        let minor = self.to.with_replicas(machines(self.to, sides[1 - main]));
+        sides[1 - main] = minor.without(sides[main]);
         sides[main] = all(self.to).without(sides[1 - main]);
         Ok(sides)
     }

@@ -110,7 +110,8 @@ fn a_crashed_database_keeps_exactly_the_locks_that_its_restart_takes_again() {
             });
 
             let restart = restart.expect("the database restarts");
-            let status = &trace.snapshot(restart + 1).processes[database.index()].status;
+            let status =
+                &trace.of_groups().snapshot(restart + 1).processes[database.index()].status;
             let while_down = LockTimes::at(&trace, restart).unwrap().locked;
             if status.outcome_status != OutcomeStatus::Undecided {
                 assert_eq!(matches!(while_down, Open(_)), status.locks, "{which}");

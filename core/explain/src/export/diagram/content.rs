@@ -15,6 +15,7 @@ use coordinator_engine::{
 use coordinator_protocols::protocol::{Decision, Work, WorkOutcome};
 
 use super::{
+    lanes::lane_of,
     results::{self, Tone},
     spacing::Detail,
     text::{MAX_LABEL, shortened, width},
@@ -117,13 +118,13 @@ impl Group {
     fn new(trace: &Trace, members: &[usize], most: i32) -> Self {
         let message = |nth: &usize| &trace.messages[*nth];
         let head = message(&members[0]);
-        let mut receivers = BTreeSet::new();
+        let (mut receivers, lane) = (BTreeSet::new(), |id| lane_of(&trace.setup, id));
         let is_broadcast = |it: &MessageView| it.from == head.from;
         let first = members.iter().copied();
         let first: Vec<_> = first
-            .take_while(|it| is_broadcast(message(it)) && receivers.insert(message(it).to.index()))
+            .take_while(|it| is_broadcast(message(it)) && receivers.insert(lane(message(it).to)))
             .collect();
-        receivers.insert(head.from.index());
+        receivers.insert(lane(head.from));
         let ends = receivers.first().copied().zip(receivers.last().copied());
 
         let count = match members.len() {
@@ -142,7 +143,7 @@ impl Group {
         let text = shortened(&label, most - width(&count) - width(&lost)) + &count;
         let is_uncounted = members.iter().all(|it| message(it).is_uncounted());
         let lanes = ends.unwrap_or_default();
-        Self { first, sender: head.from.index(), lanes, text, lost, is_uncounted }
+        Self { first, sender: lane(head.from), lanes, text, lost, is_uncounted }
     }
 
     pub(super) fn width(&self) -> i32 {
@@ -190,7 +191,7 @@ impl Content {
                         else {
                             continue;
                         };
-                        let (lane, text) = (process.index(), shortened(&text, most));
+                        let (lane, text) = (lane_of(&trace.setup, process), shortened(&text, most));
                         let is_repeat = kind == MarkKind::Timeout && !seen.insert(lane);
                         if let Some((_, Item::Mark(last))) = items.last().filter(|it| it.0 == step)
                         {

@@ -4,7 +4,10 @@ use alloc::{string::String, vec::Vec};
 use core::ops::Range;
 
 use coordinator_engine::trace::Trace;
-use coordinator_protocols::num::bounded;
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{ProcessId, Setup},
+};
 
 use super::text::{shortened, width};
 
@@ -20,8 +23,23 @@ const COMPACT: (i32, usize) = (22, 12);
 /// The width below which a diagram saves space.
 const NARROW: i32 = 520;
 
+/// Returns the processes from top to bottom. The replicas of a group are together.
+pub(super) fn in_lanes(setup: &Setup) -> Vec<ProcessId> {
+    if setup.is_replicated() {
+        return setup.groups().iter().flat_map(|group| group.replicas).collect();
+    }
+    setup.ids().collect()
+}
+
+/// Returns the place of a process in [`in_lanes`].
+pub(super) fn lane_of(setup: &Setup, id: ProcessId) -> usize {
+    let mut replicas = setup.groups().iter().flat_map(|group| group.replicas);
+    replicas.position(|replica| replica == id).unwrap_or_else(|| id.index())
+}
+
 #[derive(Clone, Debug)]
 pub(super) struct Lanes {
+    pub(super) processes: Vec<ProcessId>,
     ys: Vec<i32>,
     /// The display name of each process, and its short name if that differs.
     pub(super) names: Vec<(String, Option<String>)>,
@@ -41,10 +59,12 @@ impl Lanes {
         };
 
         let mut ys = Vec::from([AXIS + ABOVE]);
-        for (nth, pair) in setup.processes.windows(2).enumerate() {
-            // In a large run, labels go between processes of different roles, where most messages
-            // cross.
-            let is_compact = count > COMPACT.1 && pair[0].role == pair[1].role;
+        let processes = in_lanes(setup);
+        for (nth, pair) in processes.windows(2).enumerate() {
+            // In a large run, labels go between different roles or groups, where most messages cross.
+            let role = |place: usize| setup.processes[pair[place].index()].role;
+            let is_alike = role(0) == role(1) || setup.are_peers(pair[0], pair[1]);
+            let is_compact = count > COMPACT.1 && is_alike;
             ys.push(ys[nth] + if is_compact { COMPACT.0 } else { pitch });
         }
 
@@ -53,7 +73,7 @@ impl Lanes {
             let (name, short) = (setup.display_name(id), setup.name(id));
             (shortened(name, most), (name != short).then(|| shortened(short, most)))
         };
-        let names: Vec<_> = setup.ids().map(name).collect();
+        let names: Vec<_> = processes.iter().copied().map(name).collect();
         let needed = |(name, short): &(String, Option<String>)| {
             // Names are bold. The short name is below the name, or beside it in a large run.
             let (name, short) = (width(name) * 8 / 7, short.as_deref().map_or(0, width));
@@ -62,7 +82,7 @@ impl Lanes {
         let names_width = 12 + names.iter().map(needed).max().unwrap_or(0).max(16);
 
         let height = (ys[ys.len() - 1] + BELOW).max(height.unwrap_or(0));
-        Self { ys, names, names_width, height }
+        Self { processes, ys, names, names_width, height }
     }
 
     pub(super) const fn len(&self) -> usize {
@@ -92,5 +112,10 @@ impl Lanes {
     pub(super) fn gaps(&self, a: usize, b: usize) -> impl Iterator<Item = usize> {
         let gaps = a.min(b)..a.max(b).max(a.min(b) + 1);
         gaps.filter(|gap| self.gap_y(*gap) - self.y(*gap) >= ROOMY / 2)
+    }
+
+    /// Returns the lane of a process.
+    pub(super) fn of(&self, process: ProcessId) -> usize {
+        self.processes.iter().position(|id| *id == process).unwrap_or_default()
     }
 }

@@ -36,7 +36,7 @@ impl Diagram {
 
             out += "<g class=\"st-name\"";
             if self.is_interactive {
-                put!(&mut out, " data-target=\"p{lane}\">");
+                put!(&mut out, " data-target=\"p{}\">", self.lanes.processes[lane].0);
                 let extent = self.lanes.extent(lane);
                 let top = extent.start;
                 let height = extent.len();

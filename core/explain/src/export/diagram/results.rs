@@ -13,6 +13,7 @@ use coordinator_engine::{
 };
 use coordinator_protocols::protocol::{Decision, ProcessId, ProtocolFamily, Role};
 
+use super::lanes::in_lanes;
 use crate::export::design;
 
 /// The meaning of a colour, in ascending order of importance.
@@ -35,7 +36,7 @@ impl Tone {
     }
 }
 
-/// Returns the result of each process. A process that only relays or stores messages has none.
+/// Returns the result of each lane. A process that only relays or stores messages has none.
 pub(super) fn of(trace: &Trace) -> Vec<Option<(Tone, String)>> {
     let (info, setup, end) = (trace.scenario.info(), &trace.setup, trace.len());
     let (verdict, last) = (Verdict::at(trace, end), trace.snapshot(end));
@@ -52,8 +53,13 @@ pub(super) fn of(trace: &Trace) -> Vec<Option<(Tone, String)>> {
         setup.processes[leader].role == Role::Orchestrator && !view.up && view.log.is_empty()
     };
 
-    let result = |id: ProcessId| {
-        let view = &last.processes[id.index()];
+    let leadership = trace.leadership(end);
+    let result = |own: ProcessId| {
+        let (id, view) = (setup.group_of(own), &last.processes[own.index()]);
+        // The result of a group belongs to its latest leader.
+        if setup.is_replicated() && leadership.leader_of(id) != Some(own) {
+            return (!view.up).then(|| (Tone::Neutral, "down".into()));
+        }
         if trace.design_run().is_some() {
             let down = (!view.up).then(|| (Tone::Neutral, "down".into()));
             return design::harm(trace, id).map(|it| (Tone::Wrong, it)).or(down);
@@ -78,12 +84,12 @@ pub(super) fn of(trace: &Trace) -> Vec<Option<(Tone, String)>> {
             _ if sagas.iter().any(|it| it.leader == id && it.state == SagaState::Parked) => {
                 Some((Tone::Waiting, "parked".into()))
             }
-            _ => has_part(trace, &last, id).then(|| (Tone::Neutral, info.ended().open.into())),
+            _ => has_part(trace, &last, own).then(|| (Tone::Neutral, info.ended().open.into())),
         };
 
         known.map(|(tone, text)| (tone, if view.up { text } else { text + ", down" }))
     };
-    setup.ids().map(result).collect()
+    in_lanes(setup).into_iter().map(result).collect()
 }
 
 /// Describes the effect of one step of a saga.

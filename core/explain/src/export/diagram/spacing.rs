@@ -251,7 +251,7 @@ impl Row<'_> {
             }
             Item::Send(nth, group) => {
                 let message = &self.trace.messages[nth];
-                let (from, to) = (message.from.index(), message.to.index());
+                let (from, to) = (self.lanes.of(message.from), self.lanes.of(message.to));
                 // The sends of a broadcast start at one point, and a message with another label
                 // starts beside it.
                 let is_further = nth > 0
@@ -278,7 +278,7 @@ impl Row<'_> {
             }
             Item::Arrive(nth) => {
                 let message = &self.trace.messages[nth];
-                let (from, to) = (message.from.index(), message.to.index());
+                let (from, to) = (self.lanes.of(message.from), self.lanes.of(message.to));
                 let sent = if message.sent_in < self.first_step { 0 } else { out.sent[nth] };
                 let distance = |y: i32| (y - self.lanes.y(from)).abs();
                 let (slant, apart) = if is_dense { (SLANT / 2, 1) } else { (SLANT, 5) };

@@ -5,9 +5,9 @@ use alloc::{string::String, vec, vec::Vec};
 use core::ops::Range;
 
 use coordinator_engine::{analysis::narrate, event::Event, trace::Trace};
-use coordinator_protocols::protocol::{Decision, OutcomeStatus, ProcessId};
+use coordinator_protocols::protocol::{Decision, OutcomeStatus};
 
-use super::content::Mark;
+use super::{content::Mark, lanes::lane_of};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SpanKind {
@@ -74,9 +74,13 @@ pub(super) fn spans(trace: &Trace, marks: &[Mark], cursors: &[i32], end: i32) ->
 
         let blocked = trace.blocked_at(step + 1);
         for (id, (is_up, outcome, has_locks)) in trace.setup.ids().zip(&states) {
+            let lane = lane_of(&trace.setup, id);
+            // Of a blocked group, only the leader waits.
+            let is_blocked = blocked.contains(trace.setup.group_of(id))
+                && (!trace.setup.is_replicated() || *outcome == OutcomeStatus::InDoubt);
             let condition = match outcome {
                 _ if !is_up => Some(SpanKind::Down),
-                _ if blocked.contains(id) => Some(SpanKind::Blocked),
+                _ if is_blocked => Some(SpanKind::Blocked),
                 OutcomeStatus::InDoubt => Some(SpanKind::InDoubt),
                 OutcomeStatus::Decided(decision) => Some(SpanKind::Decided(*decision)),
                 OutcomeStatus::Undecided | OutcomeStatus::NotInvolved => None,
@@ -87,18 +91,13 @@ pub(super) fn spans(trace: &Trace, marks: &[Mark], cursors: &[i32], end: i32) ->
                     continue;
                 }
 
-                let x = under_mark(marks, step, id).unwrap_or(cursors[step as usize + 1]);
+                let x = under_mark(marks, step, lane).unwrap_or(cursors[step as usize + 1]);
                 if let Some(ended) = slot.take() {
                     spans[ended].extent.end = x.max(spans[ended].extent.start);
                 }
                 if let Some(kind) = kind {
                     *slot = Some(spans.len());
-                    spans.push(Span {
-                        lane: id.index(),
-                        kind,
-                        word: word(trace, kind),
-                        extent: x..end,
-                    });
+                    spans.push(Span { lane, kind, word: word(trace, kind), extent: x..end });
                 }
             }
         }
@@ -108,9 +107,9 @@ pub(super) fn spans(trace: &Trace, marks: &[Mark], cursors: &[i32], end: i32) ->
 }
 
 /// Returns a point under the last mark of a process in a step, so that the mark joins two spans.
-fn under_mark(marks: &[Mark], step: u32, process: ProcessId) -> Option<i32> {
+fn under_mark(marks: &[Mark], step: u32, lane: usize) -> Option<i32> {
     let until = marks[..marks.partition_point(|it| it.step <= step)].iter().rev();
-    let mark = until.take_while(|it| it.step == step).find(|it| it.lane == process.index())?;
+    let mark = until.take_while(|it| it.step == step).find(|it| it.lane == lane)?;
     Some(mark.extent.end - 7)
 }
 
@@ -127,10 +126,9 @@ fn word(trace: &Trace, kind: SpanKind) -> &'static str {
 pub(super) fn walls(trace: &Trace, cursors: &[i32], end: i32) -> Vec<Wall> {
     let mut walls = Vec::new();
     for cut in trace.cuts() {
-        let pairs = cut
-            .from
-            .into_iter()
-            .flat_map(|a| cut.to.into_iter().map(move |b| (a.index(), b.index())));
+        let lane = |id| lane_of(&trace.setup, id);
+        let pairs =
+            cut.from.into_iter().flat_map(|a| cut.to.into_iter().map(move |b| (lane(a), lane(b))));
         let mut pairs: Vec<_> =
             pairs.filter(|(a, b)| a != b).map(|(a, b)| (a.abs_diff(b), a.min(b))).collect();
         pairs.sort_unstable();

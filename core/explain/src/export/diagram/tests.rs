@@ -96,6 +96,17 @@ fn results(trace: &Trace) -> Vec<String> {
 }
 
 #[test]
+fn the_lanes_of_a_group_are_together_and_its_result_is_that_of_its_latest_leader() {
+    let trace = run("2pc-replicated-crash-after");
+    let names = Diagram::new(&trace, 1_200, 300, 100).lanes.names;
+    let names: Vec<_> = names.iter().map(|(name, short)| short.as_ref().unwrap_or(name)).collect();
+    assert_eq!(names[..4], ["Ca", "Cb", "Cc", "p1a"]);
+
+    let words: Vec<_> = results::of(&trace).into_iter().map(|it| Some(it?.1)).collect();
+    assert_eq!(words[..3], [Some("down".into()), Some("committed".into()), None]);
+}
+
+#[test]
 fn each_lane_ends_with_its_result() {
     assert_eq!(results(&commit(1)), ["Committed: committed"; 2]);
     assert_eq!(results(&run("2pc-coordinator-crash"))[..2], ["Neutral: down", "Waiting: blocked"]);

@@ -169,7 +169,11 @@ fn kinds(queries: &[&Query]) -> String {
         (budget.cuts > 0, "a partition"),
         (budget.losses > 0, "a lost message"),
         (budget.duplicates > 0, "a duplicate"),
-        (queries.iter().any(|it| it.timing == Timing::Asynchronous), "early timeouts"),
+        (
+            queries.iter().any(|it| it.timing == Timing::Asynchronous && !it.elects_early),
+            "early timeouts",
+        ),
+        (queries.iter().any(|it| it.elects_early), "one early election"),
         (budget.work_failures > 0, "failed work"),
     ];
     let kinds: Vec<_> = kinds.iter().filter(|(is_tried, _)| *is_tried).map(|it| it.1).collect();

@@ -134,7 +134,8 @@ impl<'a> Conclusion<'a> {
     }
 
     fn remains(&self) -> String {
-        remains::of_data(self.trace, &self.verdict, Store::of(self.trace, &self.verdict).as_ref())
+        let store = Store::of(self.trace, &self.verdict);
+        remains::of_data(self.trace.of_groups(), &self.verdict, store.as_ref())
     }
 
     pub(crate) fn is_violated(&self) -> bool {
@@ -143,7 +144,7 @@ impl<'a> Conclusion<'a> {
 
     /// Returns whether the run violates a property, and the customer's order shows it.
     pub(crate) fn has_visible_harm(&self) -> bool {
-        self.is_violated() && remains::is_inconsistent(self.trace, &self.verdict)
+        self.is_violated() && remains::is_inconsistent(self.trace.of_groups(), &self.verdict)
     }
 
     /// States a violation by its effect on the order, if it has one. A saga's headline already does.

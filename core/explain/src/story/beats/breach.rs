@@ -1,7 +1,8 @@
-//! Describes the step at which a property is violated.
+//! Describes the step at which a property is violated, or else a commit point that no message shows.
 
 use alloc::{format, string::String};
 
+use coordinator_engine::analysis::commit_point::{self, CommitPoint};
 use coordinator_engine::{
     analysis::{
         narrate::capitalized,
@@ -15,22 +16,24 @@ use coordinator_engine::{
 };
 use coordinator_protocols::{protocol::Decision, words::times};
 
+use super::BeatKind;
 use crate::story::{
     facts::order::{Count, GOODS, is_order},
     outcome::{violating_step, violation},
     words::{agree, group},
 };
 
-/// The title of a violation's beat, and the sentence that follows the description of its step.
-pub(super) struct Breach {
+/// A step with a beat of its own: its title, and the sentence that follows its description.
+pub(super) struct Landmark {
     pub(super) step: u32,
+    pub(super) kind: BeatKind,
     pub(super) title: String,
     pub(super) sentence: String,
 }
 
-impl Breach {
+impl Landmark {
     /// Describes the violation that the headline states, unless it has no step.
-    pub(super) fn of(trace: &Trace, verdict: &Verdict) -> Option<Self> {
+    pub(super) fn of_violation(trace: &Trace, verdict: &Verdict) -> Option<Self> {
         let ((first, id), last) = (violating_step(trace, verdict)?, violation(verdict)?);
         let step = match last.reason {
             // A lost update is worse than the read that precedes it.
@@ -41,11 +44,23 @@ impl Breach {
         let then = Verdict::asking(trace, step + 1, &[id]);
         let property = then.property(id)?;
         let sentence = of_saga(trace, step, property)
-            .or_else(|| of_commit(trace, property))
-            .or_else(|| violation::plain(trace, &then, property))
+            .or_else(|| of_commit(trace.of_groups(), property))
+            .or_else(|| violation::plain(trace.of_groups(), &then, property))
             .unwrap_or_else(|| format!("This violates the property “{}”.", property.name));
 
-        Some(Self { step, title: title(trace, &property.reason), sentence })
+        let title = title(trace, &property.reason);
+        Some(Self { step, kind: BeatKind::Violation, title, sentence })
+    }
+
+    /// Describes the write that commits a transaction whose coordinator only learns the outcome.
+    pub(super) fn of_commit_point(trace: &Trace) -> Option<Self> {
+        let (point, step) = commit_point::of(trace)?;
+        let reason = match point {
+            CommitPoint::AllPrepared => "every write is on disk, although nobody knows it yet",
+            CommitPoint::FirstRecord => "the primary’s record decides for every row",
+        };
+        let sentence = format!("This is the commit point: {reason}.");
+        Some(Self { step, kind: BeatKind::Round, title: "Commit point".into(), sentence })
     }
 }
 

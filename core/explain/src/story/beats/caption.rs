@@ -375,7 +375,7 @@ pub(crate) fn is_ignored_repeat(trace: &Trace, step: u32) -> bool {
 
 /// Returns whether an event loses a message to a process whose crash has cost another one before
 /// `cursor`.
-fn is_known_loss(trace: &Trace, cursor: u32, event: &Event) -> bool {
+pub(super) fn is_known_loss(trace: &Trace, cursor: u32, event: &Event) -> bool {
     let receiver = |event: &Event| match event {
         Event::Lost { message, why: Loss::ReceiverDown } => {
             Some(trace.messages[message.index()].to)

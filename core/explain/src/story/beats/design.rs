@@ -55,6 +55,7 @@ impl DesignNarrator<'_> {
                     closing: None,
                     complete_at: step + 1,
                     verdict: None,
+                    parts: None,
                 });
             }
 
@@ -68,12 +69,17 @@ impl DesignNarrator<'_> {
             }
 
             if step + 1 == trace.len() {
-                let repeats = self.run.repeats_from().map_or("", |_| "This can repeat forever. ");
-                let closing = [beat.caption.clone(), [repeats, &self.ending().1].concat()];
-                (beat.caption, beat.closing) = (closing.join(" "), Some(closing));
+                self.close(beat);
             }
         }
         beats
+    }
+
+    /// Adds the ending to the last beat.
+    fn close(&self, beat: &mut Beat) {
+        let repeats = self.run.repeats_from().map_or("", |_| "This can repeat forever. ");
+        let closing = [beat.caption.clone(), [repeats, &self.ending().1].concat()];
+        (beat.caption, beat.closing) = (closing.join(" "), Some(closing));
     }
 }
 

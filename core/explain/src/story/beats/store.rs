@@ -10,13 +10,13 @@ use coordinator_engine::{event::Event, trace::Trace};
 use coordinator_protocols::protocol::{Phase, ProcessId};
 
 use super::{
-    Beat, BeatKind, Finale, act::Act, breach::Breach, caption::is_quiet, events, ranges,
+    Beat, BeatKind, Finale, act::Act, breach::Landmark, caption::is_quiet, events, ranges,
     within_limit,
 };
 use crate::story::{facts::faults::fault, outcome::store::Store};
 
 /// Returns the beats of a run. `breach` is a violation that is not an anomaly.
-pub(super) fn all(store: &Store<'_>, breach: Option<&Breach>, finale: Finale<'_>) -> Vec<Beat> {
+pub(super) fn all(store: &Store<'_>, breach: Option<&Landmark>, finale: Finale<'_>) -> Vec<Beat> {
     let trace = store.trace;
     let is_alone =
         |step| fault(trace, step).is_some() || breach.is_some_and(|breach| breach.step == step);
@@ -75,6 +75,7 @@ fn of_acts(store: &Store<'_>, steps: Range<u32>, first: Act, all: &[Act], remain
         closing: is_last.then(|| [own, remains.into()]),
         complete_at: first.step + 1,
         verdict: None,
+        parts: None,
     }
 }
 

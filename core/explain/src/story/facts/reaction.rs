@@ -154,7 +154,12 @@ impl<'a> Reaction<'a> {
     pub(crate) fn presumed<'t>(&self, trace: &'t Trace) -> Option<&'t MessageView> {
         let answer = self.sent(trace).find(|sent| sent.phase == Phase::Decision)?;
         let clauses: &[u8] = match trace.scenario.info().id {
-            "2pc" => &[two_phase::Clause::Presume as u8, two_phase::Clause::AskedEarly as u8],
+            "2pc" => &[
+                two_phase::Clause::Presume as u8,
+                two_phase::Clause::AskedEarly as u8,
+                two_phase::Clause::ResolveUnknown as u8,
+                two_phase::Clause::SkipLive as u8,
+            ],
             "3pc" => &[three_phase::Clause::AnswerUnknown as u8],
             _ => return None,
         };

@@ -43,7 +43,7 @@ pub(crate) fn clause(trace: &Trace, verdict: &Verdict, mood: Mood) -> String {
         (Some(_), ..) => format!("run {} another guarantee", verb("breaks", "broken")),
         (_, Ending::Anomaly, _) => format!("run {} an anomaly", verb("has", "had")),
         (_, Ending::Blocked, _) => {
-            let who = group(&trace.setup, verdict.blocked);
+            let who = group(&trace.of_groups().setup, verdict.blocked);
             format!("run {} {who} blocked", verb("leaves", "left"))
         }
         (_, Ending::Unknown, _) => {

@@ -3,7 +3,7 @@
 use alloc::{format, string::String, vec::Vec};
 
 use coordinator_engine::{
-    analysis::{narrate::capitalized, verdict::Verdict},
+    analysis::{commit_point, narrate::capitalized, verdict::Verdict},
     event::Event,
     scenario::Fault,
     trace::Trace,
@@ -89,6 +89,10 @@ impl<'a> Comparison<'a> {
             (ending, Ending::Violated) if ending != Ending::Violated => Difference::Violation,
             (_, ending) if ending.is_wrong() => Difference::OtherOutcome,
             (Ending::Violated | Ending::Anomaly, _) if decides_alike => Difference::NoViolation,
+            // A run past its commit point has committed, even if nobody knows.
+            (Ending::Blocked, Ending::Committed) if commit_point::of(trace).is_some() => {
+                Difference::Learned(verdict.blocked)
+            }
             (Ending::Blocked, ending) if decides_alike && ending.is_settled() => {
                 Difference::Learned(verdict.blocked)
             }

@@ -3,7 +3,10 @@
 use alloc::{format, string::String, vec::Vec};
 
 use coordinator_engine::{
-    analysis::{narrate::awaited_in, verdict::key},
+    analysis::{
+        narrate::{awaited_in, starts_scan},
+        verdict::key,
+    },
     program::SetupExt,
     trace::Trace,
 };
@@ -91,6 +94,8 @@ impl Input<'_> {
                 let awaited = awaited_in(trace, timer);
                 let event = if info.is_interrupt(timer) {
                     format!("was interrupted by {awaited}")
+                } else if starts_scan(trace, timer) {
+                    "began a recovery scan".into()
                 } else if setup.program.is_some() && !from.is_empty() {
                     format!("timed out waiting for {}", group(setup, from))
                 } else if setup.has_source() && setup.program.is_some() {

@@ -200,7 +200,7 @@ impl Sheet {
     }
 
     /// Returns the decisions that the coordinator keeps until they are acknowledged, and their name.
-    const fn kept(self) -> (&'static [State], &'static str) {
+    pub(super) const fn kept(self) -> (&'static [State], &'static str) {
         match self.config.presumption {
             Presumption::Nothing => (State::DECIDED, "the decision"),
             Presumption::Abort => (&[Committed], "COMMIT"),
@@ -217,12 +217,7 @@ impl Sheet {
                 "Lazily log “end”, and forget the order",
             )
             .to(&[Finished]),
-            line(
-                Clause::Resend,
-                "An ACK is overdue",
-                format!("Keep sending {decision} to the recipients that have not sent ACK"),
-            )
-            .waits_for(Wait::Acks),
+            self.resending(),
             line(Clause::Answer, "INQUIRY", format!("Answer with {decision}")),
             line(
                 Clause::ErrorReply,
@@ -232,6 +227,32 @@ impl Sheet {
             .or_wrongly(self.wrong(Mistake::ErrorAsAck), "Count it as an ACK")
             .rare(),
         ])
+    }
+
+    fn resending(self) -> Line {
+        let (_, decision) = self.kept();
+        let is_mistaken = self.config.makes(Mistake::AbortsInPhaseTwo);
+        let (wrongly, next): (_, &[State]) = match self.config.presumption {
+            Presumption::Abort => (
+                "Log “abort”, then send ABORT to the recipients that have not sent ACK, and forget the order",
+                &[Finished],
+            ),
+            Presumption::Nothing | Presumption::Commit => (
+                "Log “abort” if it had committed, then keep sending ABORT to the recipients that have not sent ACK",
+                &[Aborted],
+            ),
+        };
+
+        line(
+            Clause::Resend,
+            "An ACK is overdue",
+            format!("Keep sending {decision} to the recipients that have not sent ACK"),
+        )
+        .to(if is_mistaken { next } else { &[] })
+        .briefly("Keep sending the decision")
+        .or_wrongly(self.wrong(Mistake::AbortsInPhaseTwo), wrongly)
+        .because_if(is_mistaken, "lacked an ACK, and took that for a failed commit")
+        .waits_for(Wait::Acks)
     }
 
     fn presuming(self) -> Vec<Line> {

@@ -127,14 +127,19 @@ impl Sheet {
             Termination::Coordinator => "Keep sending INQUIRY to Checkout",
             Termination::Cooperative => "Keep sending INQUIRY to Checkout and the other databases",
             Termination::Nobody => "Wait, and ask nobody",
+            Termination::Scan => "Wait for Checkout’s recovery scan",
         };
         let brief = match config.termination {
             Termination::Coordinator => "Ask Checkout",
             Termination::Cooperative => "Ask Checkout and the other databases",
-            Termination::Nobody => in_doubt,
+            Termination::Nobody | Termination::Scan => in_doubt,
         };
-        let terminations =
-            [Termination::Coordinator, Termination::Cooperative, Termination::Nobody];
+        let terminations = [
+            Termination::Coordinator,
+            Termination::Cooperative,
+            Termination::Nobody,
+            Termination::Scan,
+        ];
 
         let alone: &[State] = match config.mistake {
             Some(Mistake::AbortsInDoubt) => &[Aborted],
@@ -162,7 +167,7 @@ impl Sheet {
                 config.termination == Termination::Nobody && alone.is_empty(),
                 PropertyId::Termination.code(),
                 "A database can wait forever, even after Checkout restarts. XA prevents that \
-                 with a recovery scan, which this model lacks.",
+                 with a recovery scan.",
             )
             .waits_for(Wait::Decision)
             .holding_doubt()
@@ -245,7 +250,7 @@ impl Sheet {
         let ask = match config.termination {
             Termination::Coordinator => "send INQUIRY to Checkout",
             Termination::Cooperative => "send INQUIRY to all other processes",
-            Termination::Nobody => "wait for the decision",
+            Termination::Nobody | Termination::Scan => "wait for the decision",
         };
         let (action, next, brief) = match config.recovery {
             Recovery::First => (ask, Prepared, "Lock again, and recover before taking messages"),
@@ -296,7 +301,7 @@ impl Sheet {
 
     /// Returns the verb for a participant's record of a decision.
     fn log(self, decision: Decision) -> &'static str {
-        if self.config.presumption.acknowledges(decision) { "Log" } else { "Lazily log" }
+        if self.config.forces(decision) { "Log" } else { "Lazily log" }
     }
 
     fn is_cooperative(self) -> bool {

@@ -17,6 +17,7 @@ use crate::{
     },
     event::Event,
     heap,
+    leadership::Leadership,
     program::SetupExt,
 };
 
@@ -29,6 +30,7 @@ pub(in super::super) struct Observations {
     pub(in super::super) decisions: Vec<DecisionTimes<u32>>,
     pub(in super::super) faults: Faults,
     pub(in super::super) disturbance: Disturbance,
+    pub(in super::super) leadership: Leadership,
     /// The participants that have voted YES and never decided.
     pub(in super::super) promised: ProcessSet,
     pub(super) votes: Votes,
@@ -85,9 +87,10 @@ impl Observations {
             decisions: vec![DecisionTimes::NONE; processes],
             faults: Faults::default(),
             disturbance: Disturbance::new(info, processes),
+            leadership: Leadership::new(setup),
             promised: ProcessSet::EMPTY,
             votes: Votes::default(),
-            standings: vec![OutcomeStatus::Undecided; processes],
+            standings: setup.processes.iter().map(|process| first_standing(process.role)).collect(),
             booting: ProcessSet::EMPTY,
             expects_placeholder: false,
             presuming: ProcessSet::EMPTY,
@@ -113,7 +116,17 @@ impl Observations {
     pub(in super::super) fn observe(&mut self, setup: &Setup, event: &Event, step: u32) {
         self.faults.observe(event);
         self.disturbance.observe(event, step);
+        if !setup.is_replicated() {
+            return self.observe_transaction(setup, event, step);
+        }
 
+        // Replicas fail and time out, but only their groups vote, lock and decide.
+        let mut leadership = core::mem::take(&mut self.leadership);
+        leadership.observe(setup, event, &mut |it| self.observe_transaction(setup, &it, step));
+        self.leadership = leadership;
+    }
+
+    fn observe_transaction(&mut self, setup: &Setup, event: &Event, step: u32) {
         let is_participant = |id: ProcessId| setup.processes[id.index()].role == Role::Participant;
         // The simulator hides the decisions of every process that has sent READ, so a false READ is
         // a violation by itself.
@@ -368,6 +381,8 @@ impl Observations {
             decisions,
             faults,
             disturbance,
+            // Replicated groups are never interchangeable.
+            leadership: _,
             promised,
             votes,
             standings,
@@ -416,6 +431,18 @@ impl Observations {
 
     /// Returns the bytes that this has allocated.
     pub(in super::super) fn heap_bytes(&self) -> usize {
-        heap::of(&self.decisions) + heap::of(&self.standings) + self.disturbance.heap_bytes()
+        heap::of(&self.decisions)
+            + heap::of(&self.standings)
+            + self.disturbance.heap_bytes()
+            + self.leadership.heap_bytes()
+    }
+}
+
+/// A group has the id of its first replica, so the others never have a standing of their own.
+const fn first_standing(role: Role) -> OutcomeStatus {
+    if matches!(role, Role::Replica) {
+        OutcomeStatus::NotInvolved
+    } else {
+        OutcomeStatus::Undecided
     }
 }

@@ -95,7 +95,7 @@ impl AtomicCommitReason {
 
     /// Returns the reason as a sentence.
     pub fn sentence(&self, trace: &Trace) -> String {
-        let name = |process: ProcessId| trace.setup.display_name(process);
+        let name = |process: ProcessId| trace.of_groups().setup.display_name(process);
         let did = |id, verb, step: u32| format!("{} {verb} in step {}", name(id), step + 1);
         let committed = |id, step| did(id, "decided commit", step);
         match *self {
@@ -109,7 +109,7 @@ impl AtomicCommitReason {
             Self::CommittedWithoutVotes { process, step, missing } => format!(
                 "{}, before {} had voted YES or READ-ONLY.",
                 committed(process, step),
-                trace.setup.display_names(missing),
+                trace.of_groups().setup.display_names(missing),
             ),
             Self::AllVotedYes => {
                 "Every participant had voted YES or READ-ONLY before the first commit.".into()
@@ -117,7 +117,7 @@ impl AtomicCommitReason {
             Self::CommittedOnFalseVotes { process, step, unprepared } => format!(
                 "{}, but {} had voted YES without preparing.",
                 committed(process, step),
-                trace.setup.display_names(unprepared),
+                trace.of_groups().setup.display_names(unprepared),
             ),
             Self::CommittedLostWork { process, step } => format!(
                 "{}, but it had crashed before logging its prepared work, so that work was lost.",
@@ -161,7 +161,7 @@ fn forgotten_in_doubt(
     step: u32,
     in_doubt: ProcessSet,
 ) -> String {
-    let name = trace.setup.display_name(process);
+    let name = trace.of_groups().setup.display_name(process);
     format!(
         "{name} forgot its decision in step {}, while {} still in doubt. If asked now, {name} would report the opposite outcome.",
         step + 1,
@@ -212,9 +212,9 @@ impl NonTriviality {
             }
             // A program may retry after a failure, and then vote YES.
             Self::VotedNo(no) if !trace.setup.is_built_in() && has_failed_work(trace) => {
-                format!("An attempt by {} to prepare did not succeed.", trace.setup.display_names(no))
+                format!("An attempt by {} to prepare did not succeed.", trace.of_groups().setup.display_names(no))
             }
-            Self::VotedNo(no) => format!("{} voted NO.", trace.setup.display_names(no)),
+            Self::VotedNo(no) => format!("{} voted NO.", trace.of_groups().setup.display_names(no)),
             Self::Aborted => {
                 "No failure occurred and every participant was able to prepare, but the transaction aborted."
                     .into()

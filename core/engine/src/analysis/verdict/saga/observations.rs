@@ -275,6 +275,8 @@ impl Observations {
             }
             Note::Wrote { transaction, key } => self.isolation.write(transaction, key, at),
             Note::Keeps
+            | Note::Leads { .. }
+            | Note::StepsDown
             | Note::Forgot { .. }
             | Note::Waits { .. }
             | Note::Undid { .. }

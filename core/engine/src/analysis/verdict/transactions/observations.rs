@@ -166,6 +166,8 @@ impl Observations {
                 self.end(ProcessId(transaction), decision, (step, at));
             }
             Note::Keeps
+            | Note::Leads { .. }
+            | Note::StepsDown
             | Note::Forgot { .. }
             | Note::Waits { .. }
             | Note::Applied { .. }

@@ -9,7 +9,7 @@ use crate::compare::as_variant;
 
 /// A variant, and the rule in which it differs from the protocols that it improves on.
 pub(super) struct Remedy {
-    /// The ids of those protocols.
+    /// The ids of those protocols, or of one of their variants.
     from: &'static [&'static str],
     id: &'static str,
     pub(super) name: &'static str,
@@ -26,6 +26,13 @@ impl Remedy {
 
 /// The remedies, nearest first.
 const REMEDIES: &[Remedy] = &[
+    Remedy {
+        from: &["xa"],
+        id: "xa-scan",
+        name: "XA with a recovery scan",
+        wrong: "Leave prepared branches to wait",
+        right: "List the prepared branches, and end each one as the log says",
+    },
     Remedy {
         from: &["2pc"],
         id: "2pc-cooperative",
@@ -93,8 +100,9 @@ const REMEDIES: &[Remedy] = &[
 
 /// Returns the remedies for a run, nearest first, each with the run's settings under it.
 pub(super) fn near(run: &Draft) -> impl Iterator<Item = (&'static Remedy, Draft)> + use<> {
-    let (run, protocol) = (run.clone(), run.info().id);
-    let remedies = REMEDIES.iter().filter(move |remedy| remedy.from.contains(&protocol));
+    let (run, ids) = (run.clone(), [run.info().id, run.info().variant_of(&run.options).id]);
+    let remedies =
+        REMEDIES.iter().filter(move |remedy| ids.iter().any(|id| remedy.from.contains(id)));
     remedies.filter_map(move |remedy| {
         let other = switched(&run, remedy.id)?;
         let is_other = (other.protocol, other.options) != (run.protocol, run.options);
@@ -131,7 +139,9 @@ mod tests {
     fn every_remedy_names_variants_that_exist() {
         for remedy in REMEDIES {
             assert!(ProtocolId::variant(remedy.id).is_some(), "{}", remedy.id);
-            assert!(remedy.from.iter().all(|id| ProtocolId::named(id).is_some()), "{}", remedy.id);
+            let exists =
+                |id: &&str| ProtocolId::named(id).is_some() || ProtocolId::variant(id).is_some();
+            assert!(remedy.from.iter().all(exists), "{}", remedy.id);
         }
     }
 }

@@ -42,6 +42,11 @@ pub(super) struct Search {
 
 impl Search {
     pub(super) fn new(trace: &Trace, doubt: Doubt) -> Option<Self> {
+        // A twin changes one process, which cannot hide a record that a majority has stored.
+        if trace.setup.is_replicated() {
+            return None;
+        }
+
         let original = Original::new(trace, doubt)?;
         let bases = original.bases();
         let mut search = Self { original, pending: Vec::new(), found: [None, None], work: 0 };

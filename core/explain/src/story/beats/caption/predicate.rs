@@ -9,7 +9,10 @@ use alloc::{
 use core::ops::Range;
 
 use coordinator_engine::{
-    analysis::{narrate::awaited_in, verdict::key},
+    analysis::{
+        narrate::{awaited_in, starts_scan},
+        verdict::key,
+    },
     event::Event,
     program::SetupExt,
     trace::Trace,
@@ -108,12 +111,21 @@ impl Subject<'_> {
         let awaited = awaited_in(self.trace, timer);
         if info.is_interrupt(timer) {
             format!("{} interrupted by {awaited}", agree(self.who, "is", "are"))
+        } else if starts_scan(self.trace, timer) {
+            format!("begin{s} a recovery scan")
         } else if setup.has_source() && setup.program.is_some() {
             // A program's timer has a name, which need not be a noun.
             format!("time{s} out on the timer “{awaited}”")
         } else {
             format!("time{s} out waiting for {awaited}")
         }
+    }
+
+    /// Returns whether the subject is a coordinator that has no part in the commit point.
+    fn only_learns(&self) -> bool {
+        let program = self.trace.scenario.program.as_ref();
+        program.is_some_and(|program| program.commit_point().is_some())
+            && self.who == self.trace.setup.leaders()
     }
 
     fn decision(&self, decision: Decision, basis: Basis) -> String {
@@ -125,6 +137,9 @@ impl Subject<'_> {
             (true, _) => format!("mark{s} the saga as {ended}"),
             (_, Basis::Restored) => {
                 format!("keep{s} {} earlier decision to {name}", agree(self.who, "its", "their"))
+            }
+            _ if decision == Decision::Commit && self.only_learns() => {
+                format!("learn{s} that the transaction has committed")
             }
             (_, Basis::Told) => format!("learn{s} of the decision to {name}"),
             (_, Basis::Logged) => format!("log{s} the decision to {name}"),

@@ -8,6 +8,7 @@ use super::Rules;
 /// The rules of each protocol's mistakes, by the id of the protocol.
 pub(super) const RULES: &[(&str, &[Rules])] = &[
     ("2pc", TWO_PHASE),
+    ("2pc-replicated", REPLICATED),
     ("3pc", THREE_PHASE),
     ("paxos-commit", PAXOS_COMMIT),
     ("saga-orchestrated", ORCHESTRATED),
@@ -100,6 +101,33 @@ const TWO_PHASE: &[Rules] = &[
         right: "Log “commit”, then send ACK",
         safeguard: "Participants log a commit before they acknowledge it.",
         question: "What if they sent ACK first?",
+    },
+    Rules {
+        id: "M36",
+        right: "Keep sending COMMIT until every database has acknowledged it",
+        safeguard: "The coordinator never takes back a commit: it resends COMMIT until every participant has acknowledged it.",
+        question: "What if it aborted instead?",
+    },
+    Rules {
+        id: "M37",
+        right: "Skip a branch whose votes are still being collected",
+        safeguard: "The recovery scan leaves a prepared branch alone while its votes are being collected.",
+        question: "What if it rolled that branch back?",
+    },
+];
+
+const REPLICATED: &[Rules] = &[
+    Rules {
+        id: "M38",
+        right: "Vote YES only once a majority has stored “prepare”",
+        safeguard: "A leader votes YES only once a majority of its group has stored the prepare record.",
+        question: "What if it voted first?",
+    },
+    Rules {
+        id: "M39",
+        right: "Ask a majority, and adopt the newest log",
+        safeguard: "A new leader asks a majority for their logs, and adopts the newest.",
+        question: "What if it kept its own?",
     },
 ];
 

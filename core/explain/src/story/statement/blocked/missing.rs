@@ -103,6 +103,9 @@ fn of_shortage(setup: &Setup, shortage: Shortage, who: ProcessSet) -> String {
     let names = subject(setup, who);
 
     match shortage {
+        Shortage::Replicas(_) | Shortage::Apart(_) => {
+            unreachable!("a replicated run has its own account")
+        }
         Shortage::Sites(1) => format!(
             "{names} {} alone, and a decision needs {} of {sites} machines",
             agree(who, "is", "are each"),
