@@ -174,11 +174,11 @@ suite('an interview question', (test) => {
   );
 
   test(
-    'the nine questions of the 30-minute path expand to the same answers as in the full list, without duplicate ids',
+    'the twelve questions of the 30-minute path expand to the same answers as in the full list, without duplicate ids',
     async ({ page, url }) => {
       await page.goto(`${url}learn/interview/index.html`);
       const folds = await page.getByRole('region', { name: 'Prepare in 30 minutes' }).locator('details').all();
-      assert.equal(folds.length, 9);
+      assert.equal(folds.length, 12);
       for (const fold of folds) {
         await fold.locator('summary').click();
         const listed = page.locator('.question', {
@@ -190,7 +190,7 @@ suite('an interview question', (test) => {
       assert.equal(new Set(ids).size, ids.length);
 
       await link(folds[8], 'Full answer').click();
-      await page.getByText('Question 9 of 9').first().waitFor();
+      await page.getByText('Question 9 of 12').first().waitFor();
       await page.locator('#answer').waitFor();
     },
     { ...PHONE, javaScriptEnabled: false },

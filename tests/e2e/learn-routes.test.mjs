@@ -24,14 +24,14 @@ const pass = (page, tasks) =>
 
 suite('a path', (test) => {
   test(
-    'the interview path leads through its nine questions, and keeps its position after Back, a reload and sharing',
+    'the interview path leads through its twelve questions, and keeps its position after Back, a reload and sharing',
     async ({ page, url, browserContext }) => {
       await page.goto(`${url}learn/interview/index.html`);
       const overview = page.getByRole('region', { name: 'Prepare in 30 minutes' });
       const questions = await overview.locator('summary').allTextContents();
       await link(page, 'Start with question 1').click();
       for (const [index, question] of questions.entries()) {
-        await position(page, `Question ${index + 1} of 9`);
+        await position(page, `Question ${index + 1} of 12`);
         await title(page, question);
         await follow(page, /^Next/);
       }
@@ -40,13 +40,13 @@ suite('a path', (test) => {
       await page.goBack();
       await page.reload();
       await follow(page, /^Previous/);
-      await position(page, 'Question 8 of 9');
+      await position(page, 'Question 11 of 12');
       const friend = await (await browserContext({ javaScriptEnabled: true })).newPage();
       await friend.goto(page.url());
-      await position(friend, 'Question 8 of 9');
+      await position(friend, 'Question 11 of 12');
       await assertAccessible(friend);
 
-      for (const next of ['Question 9 of 9', 'The design exercise', 'The final review']) {
+      for (const next of ['Question 12 of 12', 'The design exercise', 'The final review']) {
         await follow(page, /^Next/);
         await position(page, next);
       }

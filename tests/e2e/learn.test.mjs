@@ -377,7 +377,7 @@ suite('the interview drill', (test) => {
     const path = page.getByRole('region', { name: 'Prepare in 30 minutes' });
     assert.ok((await path.boundingBox()).y < (await drill.boundingBox()).y);
     await drill.getByLabel('Topic').selectOption('The 30-minute path');
-    await drill.getByText('9 of 9 questions left to review.').waitFor();
+    await drill.getByText('12 of 12 questions left to review.').waitFor();
   }, STILL);
 
   test('folds the answers to follow-up questions, except in print', async ({ page, url }) => {

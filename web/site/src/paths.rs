@@ -12,11 +12,14 @@ use crate::{
 };
 
 /// The questions of the interview path, in order.
-const QUESTIONS: [&str; 9] = [
+const QUESTIONS: [&str; 12] = [
     "explain-two-phase-commit",
     "what-is-a-saga",
     "explain-three-phase-commit",
     "when-does-2pc-block",
+    "who-unlocks-xa",
+    "why-spanner-does-not-block",
+    "spanner-or-paxos-commit",
     "compensation-fails",
     "saga-or-2pc",
     "orchestration-or-choreography",
@@ -30,9 +33,9 @@ const DESIGN: &str = "design-a-checkout";
 /// The reference page that prints on one sheet.
 pub(crate) const SHEET: &str = "interview-sheet";
 
-/// The minutes that the interview path allows for all its questions, for the design, and for the
-/// sheet.
-pub(crate) const MINUTES: [usize; 3] = [2 * QUESTIONS.len(), 9, 3];
+/// The minutes that the interview path allows for all its questions, at 90 seconds each, for the
+/// design, and for the sheet.
+pub(crate) const MINUTES: [usize; 3] = [3 * QUESTIONS.len() / 2, 9, 3];
 const _: () =
     assert!(MINUTES[0] + MINUTES[1] + MINUTES[2] == 30, "the path is named after its length");
 
@@ -57,7 +60,7 @@ pub(crate) struct Path {
 pub(crate) struct Stop {
     kind: Kind,
     pub(crate) slug: &'static str,
-    /// The learner's position, such as "Question 2 of 9".
+    /// The learner's position, such as "Question 2 of 12".
     pub(crate) position: String,
 }
 

@@ -20,9 +20,12 @@ thread_local! {
     static WITH_DESIGNS: Cell<Option<Parser>> = const { Cell::new(None) };
 }
 
-/// Parses a link to a built-in protocol, a workflow or a design.
+/// Parses a link to a built-in protocol, a workflow, a design, or a template that runs in Play.
 pub(crate) fn parse(text: &str) -> Result<Link, LinkError> {
-    WITH_DESIGNS.get().unwrap_or(FIRST)(text)
+    WITH_DESIGNS.get().unwrap_or(FIRST)(text).or_else(|error| match &error {
+        LinkError::Protocol(id) if id == "lab" => Link::parse_template(text).or(Err(error)),
+        _ => Err(error),
+    })
 }
 
 /// Makes the playground accept designs. The caller's chunk gets their code.

@@ -7,6 +7,7 @@ mod design;
 mod part;
 mod paxos;
 mod peers;
+mod replicated;
 mod saga;
 mod store;
 
@@ -40,6 +41,7 @@ pub(crate) type Arranger = fn(&Run, Room) -> Option<Box<dyn Picture>>;
 /// Returns the function that arranges the picture of a run, if its protocol has one.
 pub(crate) fn arranger(trace: &Trace) -> Option<Arranger> {
     match trace.scenario.info().family {
+        ProtocolFamily::AtomicCommit if trace.setup.is_replicated() => Some(replicated::arrange),
         ProtocolFamily::AtomicCommit if StoredVotes::applies(&trace.setup) => Some(paxos::arrange),
         ProtocolFamily::AtomicCommit if peers::applies(trace) => Some(peers::arrange),
         ProtocolFamily::AtomicCommit => None,

@@ -25,7 +25,7 @@ use crate::{
     },
     platform::page,
     routes::compare::cost::CostSettings,
-    run::model::commit_cost::{Contender, Growth, Row, headline},
+    run::model::commit_cost::{Contender, Growth, PARALLEL_COMMITS, REPLICATED, Row, headline},
     widgets::controls::{footer::footer, header::header, help::Help, screens::screens},
 };
 use charts::GrowthChart;
@@ -76,6 +76,7 @@ pub(super) fn CostView() -> Html {
                 </div>
                 { notice }
                 <Controls {settings} change={change.clone()} />
+                { counting::convention(settings) }
                 { table::table(settings, &rows, &curves) }
                 <div class="cost-charts">
                     { wait::waits(settings, &rows) }
@@ -95,6 +96,8 @@ fn colour(contender: &Contender) -> &'static str {
     match contender.variant {
         "2pc" | "2pc-pa" | "2pc-pc" => "of-2pc",
         "3pc" => "of-3pc",
+        REPLICATED => "of-replicated",
+        PARALLEL_COMMITS => "of-parallel",
         "paxos-commit" | "faster-paxos-commit" => "of-paxos",
         _ => "of-saga",
     }

@@ -86,7 +86,7 @@ pub(super) fn Overview() -> Html {
                 <section aria-labelledby="every-order">
                     <h3 id="every-order">{ "In every order of events" }</h3>
                     <p class="about">
-                        { "A model checker searched small systems of two or three participants. " }
+                        { "A model checker searched small systems of up to three participants. " }
                         <b>{ "Safe" }</b>{ " means that they never end with conflicting outcomes. To " }
                         <b>{ "block" }</b>{ " is to wait, holding locks, until the failure is repaired." }
                     </p>

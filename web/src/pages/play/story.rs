@@ -85,9 +85,11 @@ pub(super) fn conclusion(state: &State, is_wide: bool, dispatch: &Dispatch) -> O
     state.shows_outcome().then(|| lazy(Lazy::Conclusion(conclusion)))
 }
 
-/// Renders the challenges of the run's family. A user's own protocol has none.
+/// Renders the challenges of the run's family. A user's own protocol has none, and neither has
+/// replicated 2PC, which the challenges of its family would replace.
 pub(super) fn challenges(state: &State, is_wide: bool, dispatch: &Dispatch) -> Html {
-    let Some(family) = Family::of(state.run.scenario()) else { return html! {} };
+    let run = state.run.scenario();
+    let Some(family) = Family::of(run).filter(|_| !run.has_replicas()) else { return html! {} };
     let state = Rc::new(state.clone());
     lazy(Lazy::Challenges(ChallengesProps { family, state, is_wide, dispatch: dispatch.clone() }))
 }

@@ -5,7 +5,7 @@ use coordinator_engine::{
     snapshot::Snapshot,
     trace::{Fate, Trace},
 };
-use coordinator_protocols::protocol::ProcessId;
+use coordinator_protocols::protocol::{ProcessId, ProcessSet};
 
 use super::{Point, Rect, Size, round};
 
@@ -36,9 +36,15 @@ pub(crate) enum Severed {
 impl Severed {
     /// Returns the state of a link in a snapshot.
     pub(crate) fn of(snapshot: &Snapshot, pair: Pair) -> Self {
-        let forth = snapshot.connected(pair.0, pair.1);
-        let back = snapshot.connected(pair.1, pair.0);
-        match (forth, back) {
+        Self::between(snapshot, [pair.0, pair.1].map(ProcessSet::one))
+    }
+
+    /// Like [`Self::of`], for the wire between two groups, which is open as long as any link is.
+    pub(crate) fn between(snapshot: &Snapshot, [one, other]: [ProcessSet; 2]) -> Self {
+        let is_open = |from: ProcessSet, to: ProcessSet| {
+            from.into_iter().any(|from| to.into_iter().any(|to| snapshot.connected(from, to)))
+        };
+        match (is_open(one, other), is_open(other, one)) {
             (true, true) => Self::No,
             (false, true) => Self::Forth,
             (true, false) => Self::Back,

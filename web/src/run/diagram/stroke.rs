@@ -33,7 +33,7 @@ pub(crate) fn sides(
     let has_hub = hub.len() == 1 && setup.acceptors().is_empty();
     if has_hub && let Some(leader) = hub.into_iter().next() {
         let cut_off = setup.ids().filter(|id| crossed.contains(&Pair::of(leader, *id)));
-        if let Some(sides) = divide(setup, cut_off.collect()) {
+        if let Some(sides) = divide(setup, setup.with_replicas(cut_off.collect())) {
             return Some(sides);
         }
     }

@@ -39,7 +39,11 @@ pub(crate) fn wall(layout: &StageLayout, sides: &[ProcessSet]) -> Vec<Way> {
     if layout.is_in_rows() {
         return between_cells(layout, sides);
     }
+    outlines(layout, sides)
+}
 
+/// Returns a wall around each card that is not on the largest side.
+pub(crate) fn outlines(layout: &StageLayout, sides: &[ProcessSet]) -> Vec<Way> {
     let largest = sides.iter().max_by_key(|side| side.len()).copied().unwrap_or_default();
     let mut walls = Vec::new();
     for (_, card) in (0..).zip(&layout.cards).filter(|(id, _)| !largest.contains(ProcessId(*id))) {

@@ -16,7 +16,7 @@ use coordinator_engine::{
     },
     event::{Event, MessageId},
     simulate::{Repair, repairs},
-    snapshot::Snapshot,
+    snapshot::{ProcessView, Snapshot},
     trace::{Fate, MessageView, TallyKind},
 };
 use coordinator_explain::story::Beat;
@@ -34,6 +34,8 @@ pub struct AtCursor {
     pub(crate) cursor: u32,
     /// Every process, message and link.
     pub(crate) snapshot: Snapshot,
+    /// The state of each group, if the processes are replicas.
+    groups: Option<Snapshot>,
     sentence: OnceCell<String>,
     verdict: OnceCell<Verdict>,
     consequences: OnceCell<Vec<Consequence>>,
@@ -59,6 +61,7 @@ impl AtCursor {
             run: run.clone(),
             cursor,
             snapshot: run.trace.snapshot(cursor),
+            groups: run.trace.setup.is_replicated().then(|| run.trace.of_groups().snapshot(cursor)),
             sentence: OnceCell::new(),
             verdict: OnceCell::new(),
             consequences: OnceCell::new(),
@@ -66,6 +69,11 @@ impl AtCursor {
             repairs: OnceCell::new(),
             costs: RefCell::default(),
         }
+    }
+
+    /// Returns the state of a process. For a first replica, it is that of its whole group.
+    pub(crate) fn group_view(&self, id: ProcessId) -> &ProcessView {
+        &self.groups.as_ref().unwrap_or(&self.snapshot).processes[id.index()]
     }
 
     /// Returns the current beat.
@@ -268,9 +276,10 @@ impl AtCursor {
     }
 }
 
-/// Returns whether a cursor is the last frame of a store or of acceptors. That frame is about their
+/// Returns whether a cursor is the last frame of a store, of acceptors or of replicas. That frame is about their
 /// data, so it omits the delivered messages.
 fn shows_result(run: &Run, cursor: u32) -> bool {
     let setup = &run.trace.setup;
-    cursor == run.end() && (Level::of(setup).is_some() || !setup.acceptors().is_empty())
+    cursor == run.end()
+        && (Level::of(setup).is_some() || !setup.acceptors().is_empty() || setup.is_replicated())
 }

@@ -17,19 +17,20 @@ use coordinator_engine::{
         formulas,
     },
     registry::ProtocolId,
-    scenario::{Draft, Environment, Latency, Link, View},
+    scenario::{Draft, Environment, Latency, Link, View, entry},
     simulate::simulate,
     trace::Trace,
 };
 use coordinator_explain::compare::{CustomerWait, LockTimes};
 use coordinator_protocols::{
     num::bounded,
-    protocol::{Described, Role, Variant, WorkOutcome},
+    protocol::{Described, Role, WorkOutcome},
+    vocabulary::replication,
 };
 
 use super::labels;
 use crate::routes::{
-    compare::cost::{CostSettings, Count, Latencies, OPTIONAL, Time},
+    compare::cost::{CostSettings, Count, FEWEST, Latencies, OPTIONAL, Time},
     variants::offered_for,
 };
 pub(crate) use growth::Growth;
@@ -40,6 +41,10 @@ pub(crate) use headline::headline;
 const TIMEOUT_HOPS: u32 = 5;
 /// The time for which processes may retry without progress, in timeouts.
 const PATIENCE_TIMEOUTS: u32 = 10;
+
+/// The rows of replicated 2PC, and of the Lab's template for parallel commits.
+pub(crate) const REPLICATED: &str = replication::ID;
+pub(crate) const PARALLEL_COMMITS: &str = "parallel-commits";
 
 /// A variant that can have a row.
 #[derive(Debug, PartialEq, Eq)]
@@ -60,28 +65,51 @@ impl Contender {
         OPTIONAL.contains(&self.variant)
     }
 
-    fn protocol(&self) -> (ProtocolId, &'static Variant) {
-        ProtocolId::variant(offered_for(self.variant)).expect("it is built in")
+    /// Returns the variant's run without faults, with any number of participants.
+    fn draft(&self) -> Draft {
+        if self.variant == PARALLEL_COMMITS {
+            return entry("parallel-commits-commit")
+                .expect("it is in the library")
+                .scenario()
+                .draft();
+        }
+        let (protocol, variant) =
+            ProtocolId::variant(offered_for(self.variant)).expect("it is built in");
+        Draft { options: protocol.info().options_of(variant), ..Draft::new(protocol, FEWEST) }
     }
 
     pub(crate) fn is_paxos_commit(&self) -> bool {
-        self.protocol().0.info().id == "paxos-commit"
+        let protocol = ProtocolId::variant(offered_for(self.variant));
+        protocol.is_some_and(|(protocol, _)| protocol.info().id == "paxos-commit")
     }
 
-    /// Returns whether the variant sends everything that is counted. Paxos Commit is
-    /// modelled without acknowledgements, so a count that includes them would favour it.
-    fn is_comparable(&self, count: Count) -> bool {
-        !(count == Count::RStar && self.is_paxos_commit())
+    /// Returns the most participants that the model has.
+    fn most_participants(&self) -> u8 {
+        self.draft().info().participants.1
     }
 
-    /// Simulates the run without faults that the settings describe.
+    /// Returns the reason why a way of counting would favour the variant or wrong it, if there is one.
+    fn incomparable(&self, count: Count) -> Option<&'static str> {
+        let is_parallel = self.variant == PARALLEL_COMMITS;
+        match count {
+            Count::RStar if self.is_paxos_commit() || is_parallel => {
+                Some("it is modelled without acknowledgements")
+            }
+            Count::GrayLamport if self.variant == REPLICATED || is_parallel => {
+                Some("in its model, a database cannot start")
+            }
+            _ => None,
+        }
+    }
+
+    /// Simulates the run without faults that the settings describe, or the largest that the model has.
     fn simulate(&self, settings: CostSettings) -> Trace {
-        let (protocol, variant) = self.protocol();
-        let mut draft = Draft::new(protocol, settings.participants);
+        let mut draft = self.draft();
+        let participants = settings.participants.min(draft.info().participants.1);
+        draft.votes = vec![WorkOutcome::Done; participants.into()];
 
         let described = Described { convention: settings.convention(), colocated: false };
-        draft.options = protocol.info().options_of(variant);
-        (protocol.info().describe)(&mut draft.options, described);
+        (draft.info().describe)(&mut draft.options, described);
         draft.environment = environment(settings.latencies());
         if settings.aborts
             && let Some(vote) = draft.votes.last_mut()
@@ -102,13 +130,15 @@ const fn contender(
 }
 
 /// The variants, in the order of their rows.
-pub(crate) static CONTENDERS: [Contender; 8] = [
+pub(crate) static CONTENDERS: [Contender; 10] = [
     contender("2pc", "Two-phase commit", "2PC"),
     contender("2pc-pa", "2PC, presumed abort", "2PC PA"),
     contender("2pc-pc", "2PC, presumed commit", "2PC PC"),
     contender("3pc", "Three-phase commit", "3PC"),
     contender("paxos-commit", "Paxos Commit", "Paxos"),
     contender("faster-paxos-commit", "Faster Paxos Commit", "Faster"),
+    contender(REPLICATED, "Replicated 2PC", "Repl."),
+    contender(PARALLEL_COMMITS, "Parallel commits", "Parallel"),
     contender("saga-orchestrated", "Saga, orchestrated", "Saga"),
     contender("saga-choreographed", "Saga, choreographed", "Choreo."),
 ];
@@ -123,6 +153,8 @@ pub(crate) struct Row {
     pub(crate) words: ClosingWords,
     /// The costs, unless they are not comparable with those of the other rows.
     pub(crate) cost: Option<Cost>,
+    /// The reason why there are no costs.
+    pub(crate) remark: Option<String>,
 }
 
 /// The measured costs of a run.
@@ -168,7 +200,13 @@ impl Row {
     fn of(contender: &'static Contender, settings: CostSettings) -> Self {
         let convention = settings.convention();
         let trace = contender.simulate(settings);
-        let locks = LockTimes::at(&trace, trace.len()).expect("it is a commit protocol or a saga");
+        // In parallel commits, the first database has the transaction record, and unlocks early.
+        let locks = if contender.variant == PARALLEL_COMMITS {
+            LockTimes::longest(&trace).map(|(_, row)| row)
+        } else {
+            LockTimes::at(&trace, trace.len())
+        };
+        let locks = locks.expect("it is a commit protocol or a saga");
         let time = |ticks: u32| Time(ticks * tick(settings.latencies()).0);
         // The other commit protocols force the outcome before they release the lock. A real
         // database would in Paxos Commit too, but its model does not.
@@ -177,7 +215,13 @@ impl Row {
 
         let [messages, hops, writes] = counts(&trace, settings);
         let wait = CustomerWait::of(&trace).expect("a run without faults has an outcome");
-        let cost = contender.is_comparable(settings.count()).then(|| Cost {
+        let most = contender.most_participants();
+        let remark = match contender.incomparable(settings.count()) {
+            Some(reason) => Some(format!("Not comparable: {reason}")),
+            None => (settings.participants > most)
+                .then(|| format!("Modelled for up to {most} databases")),
+        };
+        let cost = remark.is_none().then(|| Cost {
             messages,
             hops,
             writes,
@@ -197,6 +241,7 @@ impl Row {
             link: Link { view, ..Link::new(trace.scenario) },
             machines: hosts.len(),
             cost,
+            remark,
         }
     }
 }

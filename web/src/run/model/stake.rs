@@ -119,15 +119,15 @@ pub(crate) fn effect(run: &Run, id: ProcessId) -> Option<&'static Effect> {
 }
 
 fn database(run: &Run, id: ProcessId) -> Option<&'static Database> {
-    if routes::lab::is_workflow(run.scenario()) || !has_usual_steps(&run.trace) {
+    if routes::lab::is_workflow(run.scenario()) || !has_usual_steps(run.trace.of_groups()) {
         return None;
     }
-    SHOP.iter().find(|database| database.name == run.trace.setup.display_name(id))
+    SHOP.iter().find(|database| database.name == run.trace.setup.group_name(id))
 }
 
 /// Returns the decision that a process has, or last had before it finished or restarted.
 pub(crate) fn decision(at: &AtCursor, id: ProcessId) -> Option<Decision> {
-    for event in at.run.trace.events_until(at.cursor).iter().rev() {
+    for event in at.run.trace.of_groups().events_until(at.cursor).iter().rev() {
         if let Event::Changed { process, status, .. } = event
             && *process == id
         {
@@ -156,7 +156,7 @@ impl Stake {
     /// Returns the row that an atomic commit changes in one of the shop's databases.
     fn row(at: &AtCursor, id: ProcessId, place: usize, database: &Database) -> Self {
         let [label, before, after] = database.row;
-        let view = &at.snapshot.processes[id.index()];
+        let view = at.group_view(id);
         let harm = at.consequences().iter().find(|harm| harm.process == id);
         let writes = at.run.scenario().votes[place] == WorkOutcome::Done
             && harm.is_none_or(|harm| harm.text != "lost its changes");

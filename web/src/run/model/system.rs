@@ -86,7 +86,7 @@ impl Family {
     /// the first load.
     const fn protocols(self) -> &'static [&'static str] {
         match self {
-            Self::TwoPhase => &["2pc"],
+            Self::TwoPhase => &["2pc", "2pc-replicated"],
             Self::ThreePhase => &["3pc", "3pc-quorum"],
             Self::PaxosCommit => &["paxos-commit"],
             Self::Saga => &["saga-orchestrated", "saga-choreographed"],

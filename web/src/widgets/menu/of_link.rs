@@ -56,13 +56,15 @@ fn own_groups(around: &Around<'_>, a: ProcessId, b: ProcessId) -> Vec<Group> {
     let shares_host = around.run.trace.setup.share_host(a, b);
     let local = shares_host
         .then(|| "These processes share a machine, so their link cannot fail".to_string());
-    let (name_a, name_b) = (around.name(a), around.name(b));
+    // The wire between two groups stands for the links of all their replicas.
+    let setup = &around.run.trace.setup;
+    let (name_a, name_b) = (setup.group_name(a), setup.group_name(b));
     let already_cut = |open: bool| (!open).then(|| "The link is already cut".to_string());
     let (forth, back) = (around.world.connected(a, b), around.world.connected(b, a));
 
     let cut = |from, to, both_ways| Fault::Cut {
-        from: ProcessSet::one(from),
-        to: ProcessSet::one(to),
+        from: setup.replicas_of(from),
+        to: setup.replicas_of(to),
         both_ways,
     };
     let cuts = vec![
@@ -73,7 +75,7 @@ fn own_groups(around: &Around<'_>, a: ProcessId, b: ProcessId) -> Vec<Group> {
         Entry::now("cut-back", format!("Cut from {name_b} to {name_a}"), cut(b, a, false))
             .unless(local.clone().or_else(|| already_cut(back))),
         around.heal(),
-        Entry::turn("partition", "Partition the network…", Page::Partition(ProcessSet::one(b))),
+        Entry::turn("partition", "Partition the network…", Page::Partition(setup.replicas_of(b))),
     ];
 
     let drops = vec![

@@ -28,7 +28,7 @@ pub(super) fn FlightPill(FlightPillProps { model, selected, tab_stop }: &FlightP
     let class = classes!(
         "flight",
         model.status.class(),
-        model.is_uncounted.then_some("is-uncounted"),
+        model.is_light.then_some("is-uncounted"),
         text.is_dot().then_some("is-dot"),
         selected.then_some("is-selected"),
     );
@@ -58,9 +58,9 @@ pub(super) fn FlightPill(FlightPillProps { model, selected, tab_stop }: &FlightP
 /// Renders the arrows. Those of one state are one path, so that a large broadcast is cheap to draw.
 pub(super) fn arrows(flights: &Flights, font: i32) -> Html {
     let of = |status| flights.arrows.iter().filter(move |arrow| arrow.status == status);
-    let group = |status: Status, is_uncounted: bool| {
-        let arrows = || of(status).filter(|arrow| arrow.is_uncounted == is_uncounted);
-        let class = classes!(status.class(), is_uncounted.then_some("is-uncounted"));
+    let group = |status: Status, is_light: bool| {
+        let arrows = || of(status).filter(|arrow| arrow.is_light == is_light);
+        let class = classes!(status.class(), is_light.then_some("is-uncounted"));
         let lines: String = arrows().map(|arrow| arrow.route.path()).collect();
         let pointed = arrows().filter(|arrow| arrow.has_head);
         let heads: String = pointed.map(|arrow| arrow.route.head(font * 4 / 5)).collect();
@@ -84,7 +84,7 @@ pub(super) fn arrows(flights: &Flights, font: i32) -> Html {
             </g>
             for status in [Status::Delivered, Status::Flying] {
                 { group(status, false) }
-                if of(status).any(|arrow| arrow.is_uncounted) {
+                if of(status).any(|arrow| arrow.is_light) {
                     { group(status, true) }
                 }
             }

@@ -55,8 +55,8 @@ pub(super) struct FlightModel {
     /// The accessible name.
     pub(super) spoken: String,
     pub(super) status: Status,
-    /// Whether the counter leaves out the message that it names.
-    pub(super) is_uncounted: bool,
+    /// Whether it is drawn [lighter](Wire::is_light).
+    pub(super) is_light: bool,
     /// The touch target, which encloses the label.
     pub(super) place: Rect,
     /// The start of its wire.
@@ -78,8 +78,8 @@ pub(super) struct Arrow {
     pub(super) status: Status,
     /// Whether it ends in an arrowhead.
     pub(super) has_head: bool,
-    /// Whether the counter leaves out the message that names the wire.
-    pub(super) is_uncounted: bool,
+    /// Whether it is drawn [lighter](Wire::is_light).
+    pub(super) is_light: bool,
 }
 
 /// Returns the messages in the picture, with their labels clear of the cards and of the boxes in
@@ -373,8 +373,8 @@ impl Label<'_> {
 
             let has_head = status == Status::Delivered
                 || (status == Status::Flying && (is_whole || !is_labelled));
-            let is_uncounted = wire.first.is_uncounted();
-            flights.arrows.push(Arrow { route, status, has_head, is_uncounted });
+            let is_light = wire.is_light(input);
+            flights.arrows.push(Arrow { route, status, has_head, is_light });
         }
     }
 
@@ -393,7 +393,7 @@ impl Label<'_> {
             text: self.text,
             spoken: Wording::new(input, &self.wires).spoken,
             status,
-            is_uncounted: first.is_uncounted(),
+            is_light: self.wires[0].is_light(input),
             place: self.spot.place,
             from: route.from,
             lands_at: lands.then_some(route.to),

@@ -94,10 +94,11 @@ impl LinkModel {
         let snapshot = &input.at.snapshot;
         let Pair(a, b) = pair;
         let route = input.route(a, b);
-        let (first, second) = (setup.display_name(a), setup.display_name(b));
+        let (first, second) = (setup.group_name(a), setup.group_name(b));
+        let ends = [a, b].map(|id| setup.replicas_of(id));
 
         let severed =
-            if setup.share_host(a, b) { Severed::No } else { Severed::of(snapshot, pair) };
+            if setup.share_host(a, b) { Severed::No } else { Severed::between(snapshot, ends) };
         let cut = match severed {
             Severed::No => None,
             Severed::Both => Some("cut".into()),
@@ -106,15 +107,17 @@ impl LinkModel {
         };
 
         // The wall stands for all links that cross it.
-        let is_walled = !sides.iter().any(|side| side.contains(a) && side.contains(b));
+        let is_walled =
+            !sides.iter().any(|side| ends.iter().all(|end| !side.intersection(*end).is_empty()));
         if let Some(text) = &cut
             && !is_walled
-            && input.layout.density <= Density::Compact
+            && (input.layout.density <= Density::Compact || setup.is_replicated())
         {
             labels.add_cut(input, pair, text);
         }
 
-        let is_down = [a, b].iter().any(|id| !snapshot.processes[id.index()].up);
+        let is_down =
+            ends.iter().any(|end| end.into_iter().all(|id| !snapshot.processes[id.index()].up));
         let label = match &cut {
             Some(cut) => format!("Link between {first} and {second}, {cut}"),
             None => format!("Link between {first} and {second}"),

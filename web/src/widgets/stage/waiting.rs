@@ -74,6 +74,11 @@ fn fired_in_frame(at: &AtCursor, id: ProcessId) -> Option<u8> {
 /// are the reason for the decision.
 pub(super) fn tally(at: &AtCursor, id: ProcessId) -> Option<Tally> {
     let trace = &at.run.trace;
+    // The card of a group counts its leader's votes.
+    if trace.setup.is_replicated() {
+        return None;
+    }
+
     let view = &at.snapshot.processes[id.index()];
     let is_voting =
         |tally: Option<Tally>| tally.is_some_and(|tally| tally.kind == TallyKind::Votes);

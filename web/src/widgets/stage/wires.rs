@@ -174,6 +174,13 @@ impl<'a> Wire<'a> {
         named.filter(|message| Status::of(input.at.fate_of(message)) == other.status).count()
     }
 
+    /// Returns whether the first message is drawn lighter, because the counter leaves it out or it
+    /// stays within a group.
+    pub(super) fn is_light(&self, input: &Input<'_>) -> bool {
+        let MessageView { from, to, .. } = *self.first;
+        self.first.is_uncounted() || input.at.run.trace.setup.are_peers(from, to)
+    }
+
     /// Returns whether a cut keeps the first message on its sender's side.
     pub(super) fn is_stopped(&self, input: &Input<'_>) -> bool {
         match input.at.fate_of(self.first) {

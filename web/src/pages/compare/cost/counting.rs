@@ -8,7 +8,8 @@ use crate::{
     widgets::{controls::term::term, counters::definition::NO_FINAL_ACKS},
 };
 
-pub(super) fn counting(settings: CostSettings, change: &Callback<CostSettings>) -> Html {
+/// Names the way of counting. It stands above the table, because one protocol has different figures in each.
+pub(super) fn convention(settings: CostSettings) -> Html {
     let (name, rules) = match settings.count() {
         Count::Outcome => (
             "up to the outcome",
@@ -22,6 +23,20 @@ pub(super) fn counting(settings: CostSettings, change: &Callback<CostSettings>) 
             "the coordinator starts, and acknowledgements and all forced writes count.",
         ),
     };
+    html! {
+        <p class="cost-convention">
+            { "Counted " }{ term("cost", name) }{ ": " }{ rules }
+            if settings.has_presumption() {
+                { " Acknowledgements are what a presumption saves." }
+            }
+            if settings.aborts {
+                { " The last database refuses." }
+            }
+        </p>
+    }
+}
+
+pub(super) fn counting(settings: CostSettings, change: &Callback<CostSettings>) -> Html {
     let recount = |count| match count {
         Count::Outcome => "Count up to the outcome",
         Count::GrayLamport if settings.has_presumption() => {
@@ -38,15 +53,6 @@ pub(super) fn counting(settings: CostSettings, change: &Callback<CostSettings>) 
 
     html! {
         <div class="cost-counting">
-            <p>
-                { "Counted " }{ term("cost", name) }{ ": " }{ rules }
-                if settings.has_presumption() {
-                    { " Acknowledgements are what a presumption saves." }
-                }
-                if settings.aborts {
-                    { " The last database refuses." }
-                }
-            </p>
             { for others.map(|count| button(recount(count), settings.with_count(count))) }
             { button(outcome, settings.with_abort(!settings.aborts)) }
             { variants(settings, change) }

@@ -6,7 +6,7 @@ use yew::prelude::*;
 use super::colour;
 use crate::{
     routes::{self, compare::cost::CostSettings},
-    run::model::commit_cost::{Cost, Row, semantic_lock_time},
+    run::model::commit_cost::{Cost, PARALLEL_COMMITS, Row, semantic_lock_time},
     widgets::controls::term::term,
 };
 
@@ -38,6 +38,9 @@ pub(super) fn locks(settings: CostSettings, rows: &[Row]) -> Html {
                 { "A commit protocol’s time leaves out the writes before its commit. " }
                 if costs().any(|(contender, _)| contender.is_paxos_commit()) {
                     { "Paxos Commit’s time includes one forced write of the outcome, which its simulated run omits. " }
+                }
+                if costs().any(|(contender, _)| contender.variant == PARALLEL_COMMITS) {
+                    { "Parallel commits unlocks the database with its transaction record sooner, so its bar is for another one. " }
                 }
                 { "A saga’s short lock needs reservations of single units: with a " }
                 { term("semantic-lock", "semantic lock") }

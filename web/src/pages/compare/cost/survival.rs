@@ -3,7 +3,10 @@
 use coordinator_engine::explore::fault_matrix::{FaultClass, ROWS};
 use coordinator_explain::report::CellReport;
 
-use crate::routes::variants::offered_for;
+use crate::{
+    routes::variants::offered_for,
+    run::model::commit_cost::{PARALLEL_COMMITS, REPLICATED},
+};
 
 /// The result of a coordinator's crash, in words.
 #[derive(Debug, PartialEq, Eq)]
@@ -20,11 +23,16 @@ impl Survival {
         let blocks = cell(FaultClass::CrashStop).and_then(|report| report.blocking);
         let is_partition_safe = cell(FaultClass::Partition).and_then(|report| report.safe);
 
-        // The searches of a saga do not cover whether it finishes, so a test replays its crash.
+        // The searches of a saga do not cover whether it finishes, and the matrix has no template, so
+        // tests replay those crashes.
         let (class, words, detail) = match (variant, blocks, is_partition_safe) {
             ("saga-orchestrated", ..) => ("is-waiting", "Waits half done", "and holds no locks"),
             ("saga-choreographed", ..) => {
                 ("is-neutral", "Has none", "but waits for a crashed service")
+            }
+            (PARALLEL_COMMITS, ..) => ("is-safe", "Goes on", "if every database is up"),
+            (REPLICATED, Some(false), Some(true)) => {
+                ("is-safe", "Goes on", "with 2 of its 3 replicas")
             }
             (_, Some(true), _) => ("is-waiting", "Can block", ""),
             (_, Some(false), Some(false)) => {

@@ -47,7 +47,7 @@ fn derived_formulas(rows: &[Row]) -> Option<String> {
 }
 
 fn row(settings: CostSettings, row: &Row, curves: &[Growth]) -> Html {
-    let Row { contender, link, machines, words, cost } = row;
+    let Row { contender, link, machines, words, cost, remark } = row;
     let Survival { class, words: verdict, detail } = Survival::of(contender.variant);
     let curve = curves.iter().find(|curve| curve.contender == *contender);
 
@@ -59,7 +59,7 @@ fn row(settings: CostSettings, row: &Row, curves: &[Growth]) -> Html {
                 { count(words, Measure::Hops, cost.hops, None) }
                 { count(words, Measure::Writes, cost.writes, None) }
             } else {
-                <td colspan="3">{ "Not comparable: it is modelled without acknowledgements" }</td>
+                <td colspan="3">{ remark.clone() }</td>
             }
             <td><b>{ *machines }</b></td>
             <td class="cost-crash" data-of={CRASH}><span {class}>{ verdict }</span>{ " " }{ detail }</td>

@@ -29,6 +29,7 @@ impl Wait {
             Role::Coordinator
             | Role::Orchestrator
             | Role::Acceptor
+            | Role::Replica
             | Role::Client
             | Role::TimestampService => "Checkout",
         };

@@ -54,7 +54,8 @@ impl Case {
     }
 }
 
-pub(super) static PROTOCOLS: [Protocol; 4] = [TWO_PHASE, THREE_PHASE, PAXOS_COMMIT, SAGA];
+pub(super) static PROTOCOLS: [Protocol; 5] =
+    [TWO_PHASE, THREE_PHASE, PAXOS_COMMIT, REPLICATED, SAGA];
 
 const TWO_PHASE: Protocol = Protocol {
     variant: "2pc",
@@ -137,6 +138,35 @@ const PAXOS_COMMIT: Protocol = Protocol {
                      store the votes, and any two majorities overlap, so they reach the same outcome. The search \
                      gives each one attempt; two that keep competing can delay the outcome.",
             example: "just after p1's 2nd message: p1 times out waiting for the outcome",
+        },
+    ],
+};
+
+const REPLICATED: Protocol = Protocol {
+    variant: "2pc-replicated",
+    name: "Replicated 2PC",
+    noun: "replicated 2PC",
+    cases: [
+        Case {
+            reason: "The coordinator and each database is a group of three replicas, as in Spanner. If a leader \
+                crashes, the other two elect a new one, which has every record that counts. If two are down, it blocks.",
+            example: "2pc-replicated-crash-after",
+        },
+        Case {
+            reason: "A record counts once any follower has stored it, so one lost copy does not matter. Between \
+                groups, a lost message is sent again or makes the transaction abort, as in 2PC.",
+            example: "once the 1st message from Ca to Cb is in flight: drop the 1st message from Ca to Cb",
+        },
+        Case {
+            reason: "A group elects a new leader on the side that has two of its replicas. But if the majorities of \
+                two groups end up on different sides, a database keeps its locks until the network heals.",
+            example: "just after Ca receives its 3rd vote: cut the network between Ca, Cb, Cc and p1a, p1b, p1c, \
+                p2a, p2b, p2c, p3a, p3b, p3c",
+        },
+        Case {
+            reason: "A slow leader can be replaced while it still believes that it leads. It can then get no record \
+                stored by a majority, so it cannot contradict its successor.",
+            example: "once the 1st message from Ca to Cb is in flight: delay the 1st message from Ca to Cb by 100 ticks",
         },
     ],
 };

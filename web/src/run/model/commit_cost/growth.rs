@@ -28,13 +28,15 @@ impl Growth {
     /// Simulates the curves of the variants that the settings show and that are comparable.
     pub(crate) fn all(settings: CostSettings) -> Vec<Self> {
         Contender::shown(settings)
-            .filter(|contender| contender.is_comparable(settings.count()))
+            .filter(|contender| contender.incomparable(settings.count()).is_none())
             .map(|contender| Self::of(contender, settings))
             .collect()
     }
 
     fn of(contender: &'static Contender, settings: CostSettings) -> Self {
-        let points = SIZES.map(|size| {
+        let most = contender.most_participants();
+        let sizes = if most < MOST { [FEWEST, 3, 4, 5, most] } else { SIZES };
+        let points = sizes.map(|size| {
             let trace = contender.simulate(settings.with_participants(size));
             let [messages, ..] = counts(&trace, settings);
             (size.into(), messages)

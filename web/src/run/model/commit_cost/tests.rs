@@ -99,18 +99,21 @@ fn every_row_has_its_outcome_with_extreme_latencies() {
 
 #[test]
 fn the_default_counts_as_gray_and_lamport_do() {
-    assert_eq!(table(""), ["14 4 6 163", "24 6 11 244", "20 5 7 203", "10 10 11 411"]);
+    assert_eq!(table(""), ["14 4 6 163", "24 6 11 244", "20 5 7 203", "-", "-", "10 10 11 411"]);
     assert_eq!(table("network=centre")[0], "14 4 6 3.8");
 }
 
 #[test]
 fn a_presumption_counts_acknowledgements_and_leaves_paxos_commit_out() {
     let query = "add=2pc-pc,faster-paxos-commit";
-    assert_eq!(table(query), ["20 4 11 82", "15 3 7 83", "30 6 16 163", "-", "-", "10 10 11 411"]);
+    assert_eq!(
+        table(query),
+        ["20 4 11 82", "15 3 7 83", "30 6 16 163", "-", "-", "64 10 33 244", "-", "10 10 11 411"]
+    );
 
     let curves = Growth::all(Growth::key(settings(query)));
     let drawn: Vec<_> = curves.iter().map(|curve| curve.contender.variant).collect();
-    assert_eq!(drawn, ["2pc", "2pc-pc", "3pc", "saga-orchestrated"]);
+    assert_eq!(drawn, ["2pc", "2pc-pc", "3pc", REPLICATED, "saga-orchestrated"]);
 }
 
 #[test]
@@ -125,7 +128,7 @@ fn formulas_fit_the_runs_and_say_whose_they_are() {
         Growth::all(Growth::key(settings)).iter().zip(costs).map(text).collect()
     };
     assert_eq!(formulas("n=7"), ["3N−1", "5N−1 ours", "4N", "2N ours"]);
-    assert_eq!(formulas("n=7&count=rstar"), ["4N", "6N ours", "2N ours"]);
+    assert_eq!(formulas("n=7&count=rstar"), ["4N", "6N ours", "12N+4 ours", "2N ours"]);
     assert_eq!(formulas("n=7&outcome=abort&add=2pc-pa")[..2], ["4N−2 ours", "3N−1 ours"]);
 }
 
@@ -208,7 +211,17 @@ fn the_count_of_the_site_stops_at_the_outcome() {
     assert_eq!(table("n=3&count=outcome")[..3], ["9 3 4 82", "15 5 7 163", "13 4 5 122"]);
 
     let rows = Row::all(settings("n=3&count=outcome"));
-    assert_eq!(rows.iter().map(|row| row.machines).collect::<Vec<_>>(), [4, 4, 6, 4]);
+    assert_eq!(rows.iter().map(|row| row.machines).collect::<Vec<_>>(), [4, 4, 6, 12, 4, 4]);
+}
+
+#[test]
+fn the_customer_of_a_parallel_commit_waits_less_and_that_of_a_replicated_one_more() {
+    let rows = Row::all(settings("n=3&network=centre&count=outcome"));
+    let wait = |variant: &str| {
+        let row = rows.iter().find(|row| row.contender.variant == variant).expect(variant);
+        row.cost.expect(variant).time
+    };
+    assert!(wait(PARALLEL_COMMITS) < wait("2pc") && wait("2pc") < wait(REPLICATED));
 }
 
 #[test]

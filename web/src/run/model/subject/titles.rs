@@ -28,6 +28,13 @@ const TWO_PHASE: &[Title] = &[
     ("m31-commits-alone", "A participant in doubt does not commit alone"),
     ("m32-silence-as-yes", "A missing vote does not count as YES"),
     ("m33-ack-before-force", "ACK is sent after the commit record is on disk"),
+    (
+        "m36-aborts-in-phase-two",
+        "The coordinator resends COMMIT when a database fails in phase two",
+    ),
+    ("m37-scan-rolls-back-live", "The recovery scan leaves a live transaction alone"),
+    ("m38-yes-before-chosen", "A leader votes YES once its prepare record is replicated"),
+    ("m39-stale-leader", "A new leader asks a majority"),
 ];
 
 const THREE_PHASE: &[Title] = &[

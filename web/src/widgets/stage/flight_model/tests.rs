@@ -357,12 +357,9 @@ fn a_receipt_has_an_arrow_and_a_label_of_its_own_kind() {
         let (flights, _) = placed(&arrangement.input(&at));
         for label in &flights.labels {
             let phase = run.trace.messages[label.messages[0].index()].phase;
-            assert_eq!(
-                label.is_uncounted,
-                phase == coordinator_protocols::protocol::Phase::Receipt
-            );
-            assert!(flights.arrows.iter().any(|arrow| arrow.is_uncounted == label.is_uncounted));
-            receipts += usize::from(label.is_uncounted);
+            assert_eq!(label.is_light, phase == coordinator_protocols::protocol::Phase::Receipt);
+            assert!(flights.arrows.iter().any(|arrow| arrow.is_light == label.is_light));
+            receipts += usize::from(label.is_light);
         }
     }
     assert!(receipts > 0);
