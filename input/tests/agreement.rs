@@ -49,6 +49,7 @@ fn kind_by_reader(text: &str) -> Option<Kind> {
 }
 
 #[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn detection_agrees_with_the_readers_on_every_sample() {
     let mut kinds = Vec::new();
     for_each_sample(&Path::new(env!("CARGO_MANIFEST_DIR")).join(".."), &mut |path, text| {

@@ -86,9 +86,10 @@ fn a_database_that_fails_to_commit_crashes_before_it_logs_the_commit() {
 
 #[test]
 #[cfg_attr(playground, ignore)]
-fn one_crash_exposes_each_mistake_of_replication_and_blocks_no_correct_group() {
-    for mistake in ["m38", "m39"] {
-        assert!(is_found(&smallest(mistake, CRASH)), "{mistake}");
+fn one_fault_exposes_each_mistake_of_replication_and_a_crash_blocks_no_correct_group() {
+    // A stale follower needs a lost record, which a crash alone does not cause.
+    for (mistake, budget) in [("m38", CRASH), ("m39", Budget { cuts: 1, ..Budget::NONE })] {
+        assert!(is_found(&smallest(mistake, budget)), "{mistake}");
     }
     assert!(!is_found(&smallest("none", CRASH)));
     assert!(!is_found(&smallest("none", CRASH).with_goal(Goal::Blocked)));

@@ -68,7 +68,7 @@ fn compare(count: u64) {
 
         let mut known = simulated(&query, &mut random, &mut runs);
         known.extend(query.scenario.protocol.with(Reference(&query, &mut random)));
-        for known in known {
+        for known in known.into_iter().filter(Known::is_promised) {
             let is_violation = known.query.target().expect("it is valid").is_about_properties();
             let tally = if is_violation { &mut violations } else { &mut goals };
             match known.search() {
@@ -93,6 +93,16 @@ fn compare(count: u64) {
 }
 
 impl Known {
+    /// Returns whether the search claims to cover the goal's run. The bounds of a search of replicated
+    /// groups state that it leaves out schedules in these cases.
+    fn is_promised(&self) -> bool {
+        let (scenario, budget) = (&self.query.scenario, self.query.budget);
+        let is_restricted = self.query.always_takes_turns()
+            || self.is_simultaneous
+            || budget.recoveries + budget.heals > 0;
+        !(scenario.has_replicas() && is_restricted)
+    }
+
     /// Searches with few timeouts first, which is much quicker, but cannot show that a run never ends.
     fn search(&self) -> QueryResult {
         let search = |timeouts| {

@@ -104,6 +104,27 @@ const DIRECTED: &[&str] = &[
      at tick 200: recover p2",
     "protocol: saga-choreographed
      votes: yes, fail",
+    "protocol: xa-scan
+     at tick 1: drop the 1st message from C to p1
+     at tick 2: crash C
+     at tick 3: recover C",
+    "protocol: 2pc-replicated
+     participants: 2
+     at tick 1: drop the 1st message from Ca to p2a
+     at tick 45: p1a times out waiting for the decision",
+    "protocol: 2pc-replicated
+     participants: 1
+     at tick 1: drop the 1st message from Ca to p1a
+     at tick 2: Ca times out waiting for votes",
+    "protocol: 2pc-replicated
+     participants: 1
+     at tick 1: duplicate the 1st message from Ca to p1a
+     at tick 2: delay the 1st copy of the 1st message from Ca to p1a by 30 ticks",
+    "protocol: 2pc-replicated
+     participants: 1
+     at tick 1: delay the 1st message from Ca to p1a by 600 ticks
+     at tick 2: crash p1a
+     at tick 3: recover p1a",
 ];
 
 fn with_sheets() -> impl Iterator<Item = ProtocolId> {
@@ -253,6 +274,10 @@ fn every_rule_sheet_line_fires_in_some_run() {
             let sheet = RuleSheet::of(&run).unwrap();
             lines.extend(sheet.lines().map(|line| (line.id, line.text.when.clone())));
             fired.extend(check_reactions(&simulate(&run), &meanings));
+            // Runs with replicas are long, and their sheets all have the same lines.
+            if run.has_replicas() && lines.keys().all(|id| fired.contains(id)) {
+                break;
+            }
         }
 
         lines.retain(|id, _| !fired.contains(id));

@@ -6,6 +6,7 @@ use core::cell::OnceCell;
 use coordinator_protocols::{
     num::bounded,
     protocol::{Convention, Decision, OutcomeStatus, ProcessId, ProcessSet, Setup, Status},
+    vocabulary::replication::{CANDIDATE, ELECTED, FOLLOWER},
 };
 
 use super::{Atom, Comparison, Counter, Expression, Number, Predicate};
@@ -280,7 +281,12 @@ impl Atom {
             Self::Decided(decision, Some(id)) => {
                 state.deciders(*decision).contains(state.setup().group_of(*id))
             }
-            Self::State(id, name) => state.status(*id).is_some_and(|status| status.state == *name),
+            Self::State(id, name) => {
+                // These states describe a replica's part in its group, and no group has them.
+                let is_own = [FOLLOWER, CANDIDATE, ELECTED].contains(&name.as_ref());
+                let status = if is_own { state.own_status(*id) } else { state.status(*id) };
+                status.is_some_and(|status| status.state == *name)
+            }
             Self::Violated(None) => state.is_violated(),
             Self::Holds(_) | Self::Violated(Some(_)) | Self::Compare(..) => return None,
         })

@@ -118,13 +118,20 @@ fn an_unbounded_search_passes_no_mistake_that_violates_safety() {
             draft.votes.truncate(2);
             draft = draft.with_option("rounds", 1);
         }
+        let has_replicas = draft.info().option("terms").is_some();
+        if has_replicas {
+            draft.votes.truncate(1);
+            draft = draft.with_option("terms", 2);
+        }
         let faults = library(mistake.scenario).interventions.clone();
         let kinds = faults.iter().filter_map(|it| it.fault.kind().info().budget);
         let settings: Vec<String> = kinds.map(|it| format!("{}=1&", it.id)).collect();
         let settings = format!("{}unbounded&goal=violated({})", settings.concat(), mistake.breaks);
         let query = query(&draft.build().expect("it is valid"), &settings);
         if query.check().is_ok() {
-            let limits = Limits { states: 400_000, ..Limits::default() };
+            // Replicas have no tables that could be wrong, and their states are slow to expand.
+            let states = if has_replicas { 20_000 } else { 400_000 };
+            let limits = Limits { states, ..Limits::default() };
             let result = result(&query.with_limits(limits), Method::Automatic);
             assert!(
                 [mistake.breaks.code(), "inconclusive"].contains(&result),

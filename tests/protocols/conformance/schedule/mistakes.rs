@@ -78,7 +78,15 @@ fn the_search_finds_every_mistake_and_finds_no_violation_without_the_mistake() {
                 protocol.info().id != "3pc"
                     || (*timing == Timing::Synchronous && budget.crashes.min(budget.losses) == 0)
             };
-            let asked = budgets()
+            // Replicas have too many states for a proof with a crash, a restart and a loss.
+            let of_replicas =
+                [Budget { crashes: 1, ..Budget::NONE }, Budget { cuts: 1, ..Budget::NONE }];
+            let tried = if wrong.has_replicas() {
+                of_replicas.map(|budget| (budget, Timing::Synchronous)).to_vec()
+            } else {
+                budgets().to_vec()
+            };
+            let asked = tried
                 .into_iter()
                 .filter(is_fair)
                 .flat_map(|it| [(it, Goal::Violated), (it, Goal::Blocked)]);

@@ -156,6 +156,8 @@ proptest! {
         let has_caption = diagram.caption().is_some();
         prop_assert_eq!(svg.contains("is-dashed"), has_caption, "{}", run.to_text());
 
+        // The diagram shows a replicated database as its leader has it.
+        let trace = trace.of_groups();
         let last = trace.snapshot(trace.len());
         let databases = trace.setup.workers().into_iter().map(|id| &last.processes[id.index()]);
         for record in databases.filter(|view| view.up).filter_map(|view| view.log.last()) {

@@ -194,6 +194,7 @@ pub(crate) fn lesson(run: &Run) -> Option<String> {
         "saga-choreographed" => "choreography",
         "kv" => "transactional-store",
         "kv-read-committed" => return Some(routes::learn::page("reference", "isolation-levels")),
+        "2pc-replicated" => return Some(routes::learn::page("reference", "production")),
         _ => return None,
     };
     Some(routes::learn::page("tasks", name))

@@ -123,6 +123,11 @@ impl Timeline {
         self.step_ms(cursor, 100) > 0
     }
 
+    /// Returns whether a cursor is a stop that playback leaves before a text has been read.
+    pub(crate) fn is_too_short_for(&self, cursor: u32, text: &str) -> bool {
+        self.is_stop(cursor) && self.step_ms(cursor, 100) < reading_ms(text)
+    }
+
     /// Returns the last stop of a beat, or the next stop if the beat has none.
     pub(crate) fn stop_of(&self, beat: &Beat) -> u32 {
         self.previous_frame(beat.last_step + 1).max(self.next_frame(beat.first_step - 1))

@@ -213,7 +213,7 @@ fn runs_of_the_library_stay_what_they_are() {
 }
 
 #[test]
-#[cfg_attr(playground, ignore)]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn every_run_of_the_library_can_be_carried_to_every_protocol() {
     for entry in LIBRARY {
         for to in ProtocolId::all() {

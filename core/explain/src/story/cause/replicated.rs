@@ -9,9 +9,9 @@ use coordinator_engine::{
         shortage::{Shortage, quorate},
         verdict::Verdict,
     },
-    event::Event,
+    event::{Event, Loss},
     fault::{Fault, Nature},
-    trace::Trace,
+    trace::{Fate, Trace},
 };
 use coordinator_protocols::{
     protocol::{Decision, ProcessId, ProcessSet, WorkOutcome},
@@ -39,7 +39,7 @@ type Told = (u32, String);
 
 pub(super) fn account(trace: &Trace, verdict: &Verdict) -> Account {
     let run = Run { trace, acts: acts(trace) };
-    let mut told = run.faults();
+    let mut told = run.faults(verdict);
     let focus = told.first().map(|(step, _)| *step);
     told.extend(run.votes());
     told.extend(run.decision());
@@ -71,13 +71,17 @@ impl Run<'_> {
     }
 
     /// Tells the first faults and repairs, and counts the others.
-    fn faults(&self) -> Vec<Told> {
+    fn faults(&self, verdict: &Verdict) -> Vec<Told> {
         let injected = |step| Some((step, fault(self.trace, step)?));
         let matters = |(_, fault): &(u32, Fault)| {
             fault.nature() != Nature::Order
                 || matches!(fault, Fault::Delay { .. } | Fault::Fire { .. })
         };
-        let all: Vec<_> = (0..self.trace.len()).filter_map(injected).filter(matters).collect();
+        let mut all: Vec<_> = (0..self.trace.len()).filter_map(injected).filter(matters).collect();
+        all.retain(|(step, fault)| !self.is_harmless(*step, *fault, verdict));
+        if !all.iter().any(|(_, fault)| matches!(fault, Fault::Cut { .. })) {
+            all.retain(|(_, fault)| *fault != Fault::Heal);
+        }
 
         let (first, rest) = all.split_at(all.len().min(MAX_TOLD + 1));
         let mut told: Vec<_> =
@@ -90,6 +94,29 @@ impl Run<'_> {
             }
         }
         told
+    }
+
+    /// Returns whether a fault cannot have contributed to the outcome: a partition that no message
+    /// meets, or a loss after the coordinator has aborted, whose receiver ends with an outcome.
+    fn is_harmless(&self, step: u32, fault: Fault, verdict: &Verdict) -> bool {
+        let (trace, setup) = (self.trace, &self.trace.setup);
+        if !verdict.blocked.is_empty() {
+            return false;
+        }
+        match fault {
+            Fault::Cut { .. } => !trace.messages.iter().any(|message| {
+                let is_up = |at| trace.snapshot(at).processes[message.to.index()].up;
+                matches!(message.fate, Fate::Lost(at, Loss::Cut) if at >= step && is_up(at))
+            }),
+            Fault::Drop(lost) => {
+                let earlier = Verdict::at(trace, step).decisions;
+                let has_aborted = |id: ProcessId| earlier[id.index()] == Some(Decision::Abort);
+                verdict.violated().is_none()
+                    && verdict.decisions[setup.group_of(lost.to).index()].is_some()
+                    && setup.leaders().into_iter().any(has_aborted)
+            }
+            _ => false,
+        }
     }
 
     fn fault(&self, step: u32, fault: Fault) -> String {
@@ -151,7 +178,11 @@ impl Run<'_> {
         );
         let leadership = self.trace.leadership(step);
         let mut alone = [from, to].into_iter().filter(|side| side.len() == 1).flatten();
-        match alone.find(|id| leadership.leader_of(setup.group_of(*id)) == Some(*id)) {
+        let is_isolated_leader = |id: &ProcessId| {
+            leadership.leader_of(setup.group_of(*id)) == Some(*id)
+                && setup.replicas_of(*id).without(from.union(to)).is_empty()
+        };
+        match alone.find(is_isolated_leader) {
             Some(id) => format!("{words}. This cut off the leader {}", self.progress(id, step)),
             None => words,
         }
@@ -163,9 +194,9 @@ impl Run<'_> {
         let record = stored(trace, id, step).filter(|record| *record != EMPTY_LOG);
         let mut followers = setup.replicas_of(id).without(ProcessSet::one(id)).into_iter();
         match record {
-            None => "before its group had logged anything".into(),
+            None => "when its group had logged nothing".into(),
             Some(record) if followers.any(|other| stored(trace, other, step) == Some(record)) => {
-                format!("after a majority had stored “{record}”")
+                format!("when a majority had stored “{record}”")
             }
             Some(record) => format!("when only its own disk had “{record}”"),
         }

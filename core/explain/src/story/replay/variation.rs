@@ -337,7 +337,7 @@ mod tests {
     use crate::{compare::as_variant, story::Fix};
 
     #[test]
-    #[cfg_attr(playground, ignore)]
+    #[ignore = "long: `cargo xtask test --all` runs it"]
     fn a_replay_that_outgrows_the_budget_is_abandoned_and_the_next_fix_is_tried() {
         let text = "protocol: 2pc\nparticipants: 64\nat tick 20: crash C";
         let trace = simulate(&Scenario::from_text(text).expect("it is valid"));

@@ -8,6 +8,7 @@ type Title = (&'static str, &'static str);
 /// one.
 pub(super) const FIXES: &[(&str, &[Title])] = &[
     ("2pc", TWO_PHASE),
+    ("2pc-replicated", REPLICATED),
     ("3pc", THREE_PHASE),
     ("paxos-commit", PAXOS),
     ("saga-orchestrated", SAGAS),
@@ -33,6 +34,9 @@ const TWO_PHASE: &[Title] = &[
         "The coordinator resends COMMIT when a database fails in phase two",
     ),
     ("m37-scan-rolls-back-live", "The recovery scan leaves a live transaction alone"),
+];
+
+const REPLICATED: &[Title] = &[
     ("m38-yes-before-chosen", "A leader votes YES once its prepare record is replicated"),
     ("m39-stale-leader", "A new leader asks a majority"),
 ];
