@@ -93,6 +93,22 @@ pub(crate) fn wrapped(paragraph: &str, width: usize) -> String {
     lines.join("\n") + "\n"
 }
 
+/// Aligns the columns of a table, and indents its lines.
+pub(crate) fn table<const N: usize>(rows: &[[String; N]]) -> Vec<String> {
+    /// The width beyond which a cell no longer widens its column.
+    const MAX_COLUMN: usize = 40;
+
+    let widths: [usize; N] = std::array::from_fn(|column| {
+        let widths = rows.iter().map(|row| row[column].chars().count());
+        widths.filter(|width| *width <= MAX_COLUMN).max().unwrap_or(0)
+    });
+    let line = |row: &[String; N]| {
+        let cells = row.iter().zip(widths).map(|(cell, width)| format!("  {cell:width$}"));
+        cells.collect::<Vec<_>>().concat().trim_end().into()
+    };
+    rows.iter().map(line).collect()
+}
+
 /// Formats a value as JSON with a trailing newline.
 pub(crate) fn json(value: &impl Serialize) -> String {
     let text = serde_json::to_string_pretty(value);

@@ -40,6 +40,11 @@ impl Child {
         self.0.as_mut().is_some_and(|it| matches!(it.try_wait(), Ok(None)))
     }
 
+    /// Asks the child to end, which lets another instance of this command stop its own children.
+    pub(crate) fn interrupt(&self) {
+        self.0.as_ref().inspect(|child| group::interrupt(child));
+    }
+
     /// Kills the child and its group. Returns its exit status the first time.
     pub(crate) fn stop(&mut self) -> Option<ExitStatus> {
         let mut child = self.0.take()?;
@@ -81,6 +86,10 @@ pub(crate) mod group {
         Ok(child)
     }
 
+    pub(super) fn interrupt(child: &Child) {
+        let _ = kill_process_group(Pid::from_child(child), Signal::TERM);
+    }
+
     pub(super) fn kill(child: &Child) {
         let group = Pid::from_child(child);
         let _ = kill_process_group(group, Signal::KILL);
@@ -107,6 +116,8 @@ mod group {
     pub(super) fn spawn(command: &mut Command) -> io::Result<Child> {
         command.spawn()
     }
+
+    pub(super) const fn interrupt(_child: &Child) {}
 
     pub(super) const fn kill(_child: &Child) {}
 }

@@ -5,6 +5,7 @@ mod explain;
 mod new;
 mod pipe;
 mod rust;
+mod submissions;
 mod task;
 
 use std::{ffi::OsString, path::Path};
@@ -46,6 +47,9 @@ pub(crate) fn program(
     }
 
     match command {
+        args::Program::Check(
+            args @ args::Check { task: Some(name), submissions: Some(folder), .. },
+        ) => submissions::grade(name, folder, args),
         args::Program::Check(args @ args::Check { task: Some(name), .. }) => {
             task::check(name, args, base)
         }

@@ -58,6 +58,14 @@ pub(crate) struct Check {
     #[arg(long, value_name = "FILE", requires = "task", conflicts_with = "link")]
     #[arg(hide_short_help = true)]
     pub(crate) report: Option<PathBuf>,
+    /// Grades each folder or file in FOLDER against the task, in place of COMMAND.
+    #[arg(long, value_name = "FOLDER", requires = "task", hide_short_help = true)]
+    #[arg(conflicts_with_all = ["command", "before_dashes", "link", "report", "trace_wire"])]
+    pub(crate) submissions: Option<PathBuf>,
+    /// The time that the check of one submission may take.
+    #[arg(long, value_name = "SECONDS", default_value = "600", requires = "submissions")]
+    #[arg(hide_short_help = true, value_parser = numbers::seconds())]
+    pub(crate) submission_timeout: u16,
     #[command(flatten)]
     pub(crate) settings: Settings,
     /// Saves the run found as a scenario file, which must not exist.

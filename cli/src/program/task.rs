@@ -58,16 +58,21 @@ pub(crate) fn record_error(args: &args::Check, problem: &Problem) {
     }
 }
 
+/// Returns the task with this number or file name.
+pub(super) fn named(name: &str) -> Result<Task, Problem> {
+    match name.parse() {
+        Ok(number) => Ok(Task::numbered(number)?.clone()),
+        Err(_) => input::task(name),
+    }
+}
+
 fn grade(
     name: &str,
     args: &args::Check,
     base: &BaseUrl,
     caller: &Caller,
 ) -> Result<Answer, Problem> {
-    let task = match name.parse() {
-        Ok(number) => Task::numbered(number)?.clone(),
-        Err(_) => input::task(name)?,
-    };
+    let task = named(name)?;
     let is_of_course = Task::all().contains(&task);
     let task = if args.thorough { task.thorough()? } else { task };
 

@@ -15,13 +15,12 @@ use serde_json::Value;
 
 use super::source::Source;
 use crate::{
+    answer::table,
     args::saga::{Bounds, Selection},
     shell::{file_argument, word},
     verdict::CheckVerdict,
 };
 
-/// The width beyond which a cell no longer widens its column.
-const MAX_COLUMN: usize = 40;
 /// The number of characters that are shown of a line of a diff or of code. A minified file is a
 /// single line.
 const MAX_LINE: usize = 240;
@@ -343,16 +342,4 @@ fn shortened(line: &str) -> String {
         Some((end, _)) => format!("{}…", &line[..end]),
         None => line.into(),
     }
-}
-
-fn table<const N: usize>(rows: &[[String; N]]) -> Vec<String> {
-    let widths: [usize; N] = std::array::from_fn(|column| {
-        let widths = rows.iter().map(|row| row[column].chars().count());
-        widths.filter(|width| *width <= MAX_COLUMN).max().unwrap_or(0)
-    });
-    let line = |row: &[String; N]| {
-        let cells = row.iter().zip(widths).map(|(cell, width)| format!("  {cell:width$}"));
-        cells.collect::<Vec<_>>().concat().trim_end().into()
-    };
-    rows.iter().map(line).collect()
 }

@@ -30,6 +30,7 @@ mod rust;
 mod sheets;
 mod slips;
 mod stores;
+mod submissions;
 mod tasks;
 mod textbook;
 mod timing;
