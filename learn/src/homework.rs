@@ -16,7 +16,8 @@ use crate::{
     blocks::Break,
     judge::{self, actions},
     run,
-    task_link::{TaskLink, TaskLinkError},
+    task::{Task, TaskError, USUAL_POINTS},
+    tour::{Content, Tour, TourError},
 };
 pub use key::{KeySearch, Outcome};
 
@@ -28,14 +29,15 @@ pub fn reference(run: &Scenario) -> String {
     entry_of(run).map_or_else(|| Link::new(run.clone()).code(), |entry| entry.id.to_owned())
 }
 
-impl TaskLink {
+impl Task {
     /// Converts an exercise of the course to a task, which has neither its hints nor its solution.
-    pub fn of_exercise(exercise: &Break) -> Result<Self, TaskLinkError> {
+    pub fn of_exercise(exercise: &Break) -> Result<Self, TaskError> {
         let task = Self {
             run: reference(&run::read(&exercise.start)?),
             goal: exercise.goal.clone(),
             may: exercise.may.clone().unwrap_or_default(),
-            ..Self::default()
+            points: USUAL_POINTS,
+            question: String::new(),
         };
         Ok(task.with_delays(false))
     }
@@ -55,21 +57,38 @@ impl TaskLink {
         self.parsed_goal().is_ok_and(|(goal, _)| counts_faults(&goal))
     }
 
-    /// Returns the link code of a new task.
+    /// Checks a new task.
     ///
     /// # Errors
-    /// If the protocol can never reach the goal, and in the cases of [`Self::code`].
-    pub fn new_code(&self) -> Result<String, TaskLinkError> {
+    /// If the protocol can never reach the goal, and in the cases of [`Self::block`].
+    pub fn check_new(&self) -> Result<(), TaskError> {
         let (goal, start) = self.parsed_goal()?;
         if start.info().family == ProtocolFamily::Saga && needs_doubt(&goal) {
-            return Err(TaskLinkError::NeverInDoubt);
+            return Err(TaskError::NeverInDoubt);
         }
-        self.code()
+        self.block().map(drop)
     }
 
-    fn parsed_goal(&self) -> Result<(Expression, Scenario), TaskLinkError> {
+    fn parsed_goal(&self) -> Result<(Expression, Scenario), TaskError> {
         let start = run::read(&self.run)?;
         Ok((judge::expression(&self.goal, &start)?, start))
+    }
+}
+
+impl Tour {
+    /// Returns the code of a new tour, whose runs must open and whose tasks must pass
+    /// [`Task::check_new`].
+    pub fn new_code(&self) -> Result<String, TourError> {
+        for (scene, number) in self.scenes.iter().zip(1..) {
+            let checked = match &scene.content {
+                Content::Run { run, .. } => run::link(run).map(drop).map_err(TaskError::from),
+                // A comparison opens without the runs that it cannot read, and says so.
+                Content::Comparison(_) => Ok(()),
+                Content::Task(task) => task.check_new(),
+            };
+            checked.map_err(|error| TourError::Scene(number, error))?;
+        }
+        self.code()
     }
 }
 

@@ -26,6 +26,13 @@ pub fn read(reference: &str) -> Result<Scenario, RunError> {
     }
 }
 
+/// Resolves a library name or a link to any run that Play opens, with its cursor.
+pub fn link(reference: &str) -> Result<Link, RunError> {
+    Link::parse_without_program(reference)
+        .or_else(|error| Link::parse_template(reference).or(Err(error)))
+        .map_err(|error| RunError::Link(reference.into(), error))
+}
+
 /// Returns the relative URL of a run in Play, using its library name or a link code with a
 /// checksum.
 pub fn address(scenario: &Scenario, digest: u32) -> String {

@@ -1,66 +1,80 @@
-//! Grades a class's answer links against the teacher's task.
+//! Grades a class's hand-ins and answer links against the teacher's assignment.
 //!
-//! An answer link contains a copy of its task, which a student can edit. That copy is only compared
-//! with the teacher's task, and the run is replayed against the teacher's goal and rules.
+//! A student can edit their copy of a tour. That copy, or its checksum, is only compared with the
+//! teacher's, and each run is replayed against the teacher's goal and rules.
 
+mod class;
+mod grader;
 mod paste;
+mod spreadsheet;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeMap;
-
-use coordinator_engine::{
-    scenario::{Draft, Link, LinkError, Notes, Scenario, entry_of},
-    simulate::simulate,
-    trace::Trace,
-};
-
 use crate::{
-    blocks::Break,
-    judge::{self, Score},
-    missed_goal,
-    run::{self, RunError},
-    task_link::{TaskLink, TaskLinkError},
+    hand_in::HandIn,
+    task::Task,
+    tour::{Address, Content, Tour, TourError},
 };
+pub use grader::{Graded, Grader, Replay};
 use paste::Target;
 pub use paste::{MAX_SUBMISSIONS, Paste, Submission};
 
-/// The headings of the table of results.
-pub const COLUMNS: &[&str] = &["Line", "Name", "Result", "Faults", "Details"];
+const DAMAGED: &str = "The link is damaged or incomplete. Ask for it again.";
+const NO_RUN: &str = "No run was handed in.";
 
-/// The task that a teacher set.
+/// A tour with goals, as its teacher set it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Assignment {
-    task: Break,
-    start: Scenario,
-    title: String,
-    code: String,
+    /// The title, which may be empty.
+    pub title: String,
+    /// The code of the tour.
+    pub code: String,
+    /// The scenes that have a goal, in order.
+    pub parts: Vec<Part>,
+    checksum: u32,
 }
 
-/// The reason why a text is not a teacher's task.
+/// A scene of an assignment that has a goal.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Part {
+    /// The index of the scene.
+    pub scene: usize,
+    /// The task.
+    pub task: Task,
+    /// The grader of the task.
+    pub grader: Grader,
+}
+
+/// The reason why a text is not a teacher's assignment.
 #[derive(Debug, thiserror::Error)]
 pub enum AssignmentError {
-    /// The text is an answer link, whose task cannot be trusted.
+    /// The text is a student's link, whose task cannot be trusted.
     #[error(
         "this is an answer link, and a student could have changed its task. Paste the link that you sent to the class"
     )]
     Answer,
-    /// The text does not contain exactly one link to a task.
+    /// The text does not contain exactly one link to a tour.
     #[error(
-        "this is not a link to a task. Paste the one link that you sent to the class. For a challenge of the course, that link is under “Set as homework”"
+        "this is not a link to a task or a tour. Paste the one link that you sent to the class. For a challenge of the course, that link is under “Set as homework”"
     )]
     NotATask,
+    /// There is nothing to grade.
+    #[error("no scene of this tour has a goal, so there is nothing to grade")]
+    NoGoal,
     /// The link is invalid.
     #[error(transparent)]
-    Link(#[from] TaskLinkError),
+    Link(#[from] TourError),
 }
 
-/// The result of a submission.
+/// The result of a task, or of all the tasks of a student.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mark {
     /// The run reaches the teacher's goal within the rules.
     Passed,
-    /// The run reaches the goal, but without some of the faults that the task starts with.
+    /// Some tasks have passed, and the others have failed.
+    Partial,
+    /// The grader cannot know the result, for example because the run reaches the goal without
+    /// some of the faults that the task starts with.
     NeedsReview,
     /// The run misses the goal or breaks a rule.
     Failed,
@@ -68,81 +82,92 @@ pub enum Mark {
     OtherTask,
     /// The line has no answer link, or a damaged one.
     Unreadable,
+    /// A student on the list of the class has handed in nothing.
+    Missing,
 }
 
 impl Mark {
     /// Every mark, best first.
-    pub const ALL: &[Self] =
-        &[Self::Passed, Self::NeedsReview, Self::Failed, Self::OtherTask, Self::Unreadable];
+    pub const ALL: &[Self] = &[
+        Self::Passed,
+        Self::Partial,
+        Self::NeedsReview,
+        Self::Failed,
+        Self::OtherTask,
+        Self::Unreadable,
+        Self::Missing,
+    ];
 
     /// Returns the word for the table.
     pub const fn label(self) -> &'static str {
         match self {
             Self::Passed => "Passed",
+            Self::Partial => "Partly passed",
             Self::NeedsReview => "Needs review",
             Self::Failed => "Failed",
             Self::OtherTask => "Different task",
             Self::Unreadable => "Unreadable",
+            Self::Missing => "Missing",
         }
     }
 }
 
-/// A graded submission.
+/// The results of a student.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Row {
-    /// The one-based line of the pasted text.
-    pub line: usize,
-    /// The text beside the link.
+    /// The one-based line of the pasted text. A missing student has none.
+    pub line: Option<usize>,
+    /// The name in the hand-in, or else the text beside the link.
     pub name: String,
-    /// The result.
-    pub mark: Mark,
-    /// The number of faults that took effect, if the run was replayed.
-    pub faults: Option<u32>,
-    /// The reason for any result other than a pass, and any remarks.
-    pub details: String,
-    /// The submitted run, if it was replayed.
-    pub run: Option<Scenario>,
+    /// The result for each [`Part`].
+    pub results: Vec<Graded>,
+    /// The sentences that concern no single task.
+    remarks: String,
+    /// For a hand-in, whose name is certain to be one, the other words beside its link.
+    label: Option<Vec<String>>,
 }
 
 impl Row {
-    /// Returns the text of each of the [`COLUMNS`].
-    pub fn cells(&self) -> Vec<String> {
-        let faults = self.faults.map_or_default(|count| count.to_string());
-        let (name, details) = (self.name.clone(), self.details.clone());
-        vec![self.line.to_string(), name, self.mark.label().into(), faults, details]
+    /// Returns the result of all tasks together.
+    pub fn mark(&self) -> Mark {
+        let all = |mark| self.results.iter().all(|it| it.mark == mark);
+        let is_decided = |it: &Graded| matches!(it.mark, Mark::Passed | Mark::Failed);
+        let otherwise =
+            if self.results.iter().all(is_decided) { Mark::Partial } else { Mark::NeedsReview };
+        Mark::ALL.iter().copied().find(|mark| all(*mark)).unwrap_or(otherwise)
     }
 
-    /// Adds a sentence that does not affect the result.
     fn remark(&mut self, sentence: &str) {
-        self.details = format!("{} {sentence}", self.details).trim_start().into();
+        add_sentence(&mut self.remarks, sentence);
     }
 }
 
-/// Adds a remark to the rows that have the same run. Their results stay, because a simple task has
-/// few solutions.
-pub fn remark_on_identical(rows: &mut [Row]) {
-    let mut groups = BTreeMap::<String, Vec<&mut Row>>::new();
-    for row in rows {
-        if let Some(run) = row.run.as_ref().and_then(without_notes) {
-            groups.entry(Link::new(run).code()).or_default().push(row);
-        }
-    }
-
-    for group in groups.into_values().filter(|group| group.len() > 1) {
-        let (count, first) = (group.len(), group[0].line);
-        let remark = format!("One of {count} identical answers, the first on line {first}.");
-        for row in group {
-            row.remark(&remark);
-        }
-    }
+fn add_sentence(text: &mut String, sentence: &str) {
+    *text = format!("{text} {sentence}").trim().into();
 }
 
-fn without_notes(run: &Scenario) -> Option<Scenario> {
-    Draft { notes: Notes::default(), ..run.draft() }.build().ok()
+impl Part {
+    /// Returns the points for a result, or `None` if the teacher has to decide them.
+    pub const fn points(&self, result: &Graded) -> Option<u16> {
+        match result.mark {
+            Mark::Passed => Some(self.task.points),
+            Mark::Failed => Some(0),
+            _ => None,
+        }
+    }
+
+    /// Grades the run of a hand-in, which is empty if the student has made none.
+    pub fn grade(&self, run: &str) -> Graded {
+        if run.is_empty() {
+            Graded::without_run(Mark::Failed, NO_RUN)
+        } else {
+            self.grader.grade(run)
+        }
+    }
 }
 
 impl Assignment {
-    /// Reads the link to a task.
+    /// Reads the link to a tour.
     pub fn parse(link: &str) -> Result<Self, AssignmentError> {
         // A field for one line turns the line breaks of a wrapped link into spaces.
         let words = link.split_whitespace().filter(|word| word.contains(|it| it != '>'));
@@ -151,181 +176,120 @@ impl Assignment {
         links.dedup_by(|one, other| one.target == other.target);
 
         match &links[..] {
-            [Submission { target: Target::Task(code), .. }] => Ok(Self::of(code)?),
-            [Submission { target: Target::Answer { .. }, .. }] => Err(AssignmentError::Answer),
+            [Submission { target: Target::Tour(fragment), .. }] => match Address::parse(fragment) {
+                Address { answer: None, tour, .. } => Self::of(tour),
+                Address { answer: Some(_), .. } => Err(AssignmentError::Answer),
+            },
+            [Submission { target: Target::HandIn(_), .. }] => Err(AssignmentError::Answer),
             _ => Err(AssignmentError::NotATask),
         }
     }
 
-    /// Reads the link code of a task.
-    pub(crate) fn of(code: &str) -> Result<Self, TaskLinkError> {
-        let link = TaskLink::parse(code)?;
-        let (task, start) = link.block()?;
-        Ok(Self { task, start, title: link.title, code: code.into() })
-    }
-
-    /// Returns whether a link to this run would pass.
-    pub(crate) fn passes(&self, run: &Scenario) -> bool {
-        let target = Target::Run(Link::new(run.clone()).code());
-        self.grade(&Submission { line: 1, name: String::new(), target }).mark == Mark::Passed
-    }
-
-    /// Returns the task's title, which may be empty.
-    pub fn title(&self) -> &str {
-        &self.title
-    }
-
-    /// Returns the task's link code.
-    pub fn code(&self) -> &str {
-        &self.code
-    }
-
-    /// Describes the goal and the allowed actions.
-    pub fn summary(&self) -> String {
-        let setup = simulate(&self.start).with_shop_names().setup;
-        let goal = judge::expression(&self.task.goal, &self.start);
-        let goal = goal.map_or_else(|_| self.task.goal.clone(), |goal| goal.sentence(&setup));
-        let offers = self.task.offers().unwrap_or_else(|| "Every action is allowed.".into());
-        format!("Goal: {goal}. {offers}")
-    }
-
-    /// Grades a submission by replaying its run.
-    pub fn grade(&self, submission: &Submission) -> Row {
-        let row = |mark, details| Row {
-            line: submission.line,
-            name: submission.name.clone(),
-            mark,
-            faults: None,
-            details,
-            run: None,
+    /// Reads the code of a tour.
+    pub fn of(code: &str) -> Result<Self, AssignmentError> {
+        let tour = Tour::parse(code)?;
+        let part = |(scene, task): (usize, &Task)| {
+            let grader = Grader::new(task).map_err(|error| TourError::Scene(scene + 1, error))?;
+            Ok(Part { scene, task: task.clone(), grader })
         };
-
-        let run = match self.run_of(&submission.target) {
-            Ok(run) => run,
-            Err((mark, details)) => return row(mark, details),
-        };
-
-        let trace = simulate(&run).with_shop_names();
-        let (mark, details) = match self.task.judge(&trace) {
-            Err(error) => (Mark::Failed, format!("The goal does not apply to this run: {error}.")),
-            Ok(judged) if !judged.is_solved() => {
-                let facts = missed_goal::instead(&self.task.goal, &trace).unwrap_or_default();
-                (Mark::Failed, format!("The goal is not reached: {}.", facts.join("; ")))
-            }
-            // The player drops the later faults when a student acts before them, so this may be an
-            // honest answer.
-            Ok(_) if !self.keeps_starting_faults(&trace) => (
-                Mark::NeedsReview,
-                "The run reaches the goal, but leaves out or prevents a fault that the task starts with."
-                    .into(),
-            ),
-            Ok(_) => (Mark::Passed, String::new()),
-        };
-
-        let entry = entry_of(&run).or_else(|| entry_of(&without_notes(&run)?));
-        let faults = Some(Score::of(&trace).faults);
-        let mut row = Row { faults, run: Some(run), ..row(mark, details) };
-        if let Some(entry) = entry {
-            row.remark(&format!("This is the library’s run “{}”.", entry.title));
+        let parts = tour.tasks().map(part).collect::<Result<Vec<_>, TourError>>()?;
+        if parts.is_empty() {
+            return Err(AssignmentError::NoGoal);
         }
+        Ok(Self { checksum: tour.checksum(), title: tour.title, code: code.into(), parts })
+    }
+
+    /// Returns the sum of a student's points, unless the teacher has to decide some of them.
+    pub fn total(&self, row: &Row) -> Option<u32> {
+        let results = self.parts.iter().zip(&row.results);
+        results.map(|(part, result)| part.points(result).map(u32::from)).sum()
+    }
+
+    /// Returns the reasons for a student's results, and all remarks.
+    pub fn details(&self, row: &Row) -> String {
+        let mut details = row.remarks.clone();
+        for (part, result) in self.parts.iter().zip(&row.results) {
+            if self.parts.len() > 1 && !result.details.is_empty() {
+                add_sentence(&mut details, &format!("Scene {}:", part.scene + 1));
+            }
+            add_sentence(&mut details, &result.details);
+        }
+        details
+    }
+
+    /// Grades a submission by replaying its runs.
+    pub fn grade(&self, submission: &Submission) -> Row {
+        let unreadable = |why: &str| Err((Mark::Unreadable, why.to_owned()));
+        let results = match &submission.target {
+            Target::Nothing => unreadable("This line has no link."),
+            Target::Other => unreadable("This link is not an answer or a run."),
+            Target::HandIn(code) => match HandIn::parse(code) {
+                Some(hand_in) => return self.grade_hand_in(submission, &hand_in),
+                None => unreadable(DAMAGED),
+            },
+            Target::Tour(fragment) => self.grade_answer(Address::parse(fragment)),
+            Target::Run(run) => match &self.parts[..] {
+                [only] => Ok(vec![only.grader.grade(run)]),
+                _ => unreadable("This link is a single run. Ask for the link under “Hand in”."),
+            },
+        };
+        self.row(Some(submission.line), &submission.name, results)
+    }
+
+    /// Creates a row from the results of the tasks, or from one mark for all and its reason.
+    fn row(
+        &self,
+        line: Option<usize>,
+        name: &str,
+        results: Result<Vec<Graded>, (Mark, String)>,
+    ) -> Row {
+        let (results, remarks) = match results {
+            Ok(results) => (results, String::new()),
+            Err((mark, why)) => (vec![Graded::without_run(mark, ""); self.parts.len()], why),
+        };
+        Row { line, name: name.into(), results, remarks, label: None }
+    }
+
+    fn grade_hand_in(&self, submission: &Submission, hand_in: &HandIn) -> Row {
+        let HandIn { checksum, name, answers } = hand_in;
+        let results = if *checksum == self.checksum && answers.len() == self.parts.len() {
+            let answers = self.parts.iter().zip(answers);
+            Ok(answers
+                .map(|(part, it)| Graded { written: it.written.clone(), ..part.grade(&it.run) })
+                .collect())
+        } else {
+            let why = "This hand-in is for a tour with other runs, goals or allowed actions.";
+            Err((Mark::OtherTask, why.into()))
+        };
+
+        let mut row = self.row(Some(submission.line), name.trim(), results);
+        // These words can tell two students of one name apart, or show that a link is somebody else's.
+        let label = class::other_words(&submission.name, name);
+        if !label.is_empty() {
+            row.remark(&format!("The text beside the link is “{}”.", submission.name));
+        }
+        row.label = Some(label);
         row
     }
 
-    /// Returns whether a run lists each starting intervention, and whether those that take effect
-    /// in the starting run still do.
-    fn keeps_starting_faults(&self, answer: &Trace) -> bool {
-        let start = simulate(&self.start);
-        self.start.interventions.iter().all(|wanted| {
-            let effects = |trace: &Trace| {
-                let listed = (0..).zip(trace.scenario.interventions.iter());
-                let has_happened = |place| trace.refused.iter().all(|it| it.intervention != place);
-                listed.filter(|(place, it)| *it == wanted && has_happened(*place)).count()
-            };
-            answer.scenario.interventions.contains(wanted) && effects(answer) >= effects(&start)
-        })
-    }
-
-    /// Returns the run to replay, or the mark and the reason for not replaying it.
-    fn run_of(&self, target: &Target) -> Result<Scenario, (Mark, String)> {
+    /// Grades the address of a scene, which has the answer to that scene only.
+    fn grade_answer(&self, address: Address<'_>) -> Result<Vec<Graded>, (Mark, String)> {
         let unreadable = |why: &str| (Mark::Unreadable, why.to_owned());
-        let damaged = || unreadable("The link is damaged or incomplete. Ask for it again.");
-
-        let code = match target {
-            Target::Nothing => return Err(unreadable("This line has no link.")),
-            Target::Other => return Err(unreadable("This link is not an answer or a run.")),
-            Target::Task(_) => {
-                return Err(unreadable(
-                    "This link has no answer: it is cut off, or it is only the task.",
-                ));
-            }
-            Target::Answer { task, run } => {
-                if let Some(part) = self.difference(&TaskLink::parse(task).map_err(|_| damaged())?)
-                {
-                    return Err((Mark::OtherTask, format!("This link’s task has {part}.")));
-                }
-                run
-            }
-            Target::Run(run) => run,
+        let no_answer = "This link has no answer: it is cut off, or it is only the task.";
+        let run = address.answer.ok_or_else(|| unreadable(no_answer))?;
+        let copy = Tour::parse(address.tour).map_err(|_| unreadable(DAMAGED))?;
+        let Some(Content::Task(task)) = copy.scenes.get(address.scene).map(|it| &it.content) else {
+            return Err(unreadable(DAMAGED));
         };
 
-        let run = run::read(code).map_err(|error| match error {
-            RunError::Link(_, LinkError::Protocol(id)) if id == "lab" || id == "program" => {
-                unreadable("This link is a run of a program, not an answer to this task. It opens in the Lab.")
-            }
-            _ => damaged(),
-        })?;
-
-        let broken = judge::against_the_rules(self.task.may.as_deref(), &self.start, &run);
-        if broken.is_empty() {
-            Ok(run)
-        } else {
-            Err((Mark::Failed, format!("The run breaks the rules. {}", broken.join(" "))))
+        let [only] = &self.parts[..] else {
+            return Err(unreadable(
+                "This link has one scene’s run. Ask for the link under “Hand in”.",
+            ));
+        };
+        match only.grader.difference(task) {
+            Some(part) => Err((Mark::OtherTask, format!("This link’s task has {part}."))),
+            None => Ok(vec![only.grader.grade(run)]),
         }
     }
-
-    /// Names the first part in which another task differs. Titles, instructions and notes do not
-    /// count.
-    fn difference(&self, other: &TaskLink) -> Option<&'static str> {
-        let is_same_run = run::read(&other.run).is_ok_and(|start| {
-            let mut draft = start.draft();
-            draft.notes.clone_from(&self.start.notes);
-            draft == self.start.draft()
-        });
-        let goal = |text| judge::expression(text, &self.start).ok();
-        let may = self.task.may.as_deref().unwrap_or_default();
-        let includes = |all: &[String], some: &[String]| some.iter().all(|it| all.contains(it));
-
-        if !is_same_run {
-            Some("a different starting run")
-        } else if goal(&other.goal) != goal(&self.task.goal) {
-            Some("a different goal")
-        } else if !includes(may, &other.may) || !includes(&other.may, may) {
-            Some("different allowed actions")
-        } else {
-            None
-        }
-    }
-}
-
-/// Formats the rows and their headings as tab-separated text, in which no cell is a formula.
-pub fn spreadsheet(rows: &[Row]) -> String {
-    let rows = rows
-        .iter()
-        .map(|row| row.cells().iter().map(|cell| inert(cell)).collect::<Vec<_>>().join("\t"));
-    let lines: Vec<String> = std::iter::once(COLUMNS.join("\t")).chain(rows).collect();
-    lines.join("\n")
-}
-
-/// Makes a spreadsheet read a cell as text. Some also split pasted text at commas and semicolons.
-fn inert(cell: &str) -> String {
-    let mut text = String::new();
-    let mut is_at_start = true;
-    for character in cell.chars().map(|it| if it.is_control() { ' ' } else { it }) {
-        if is_at_start && "=+-@\"＝＋－＠".contains(character) {
-            text.push('\'');
-        }
-        is_at_start = matches!(character, ',' | ';') || (is_at_start && character.is_whitespace());
-        text.push(character);
-    }
-    text
 }

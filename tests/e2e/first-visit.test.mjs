@@ -114,9 +114,9 @@ suite('a first visit', (test) => {
     }, options);
   }
 
-  test('can start the course before the program has come', async ({ page, url }) => {
+  test('can start the tour before the program has come', async ({ page, url }) => {
     await openWithoutProgram(page, url);
-    await page.getByRole('link', { name: 'Start the course' }).click();
+    await page.getByRole('link', { name: 'Take the five-minute tour' }).click();
     await page.waitForURL(/learn/, { waitUntil: 'commit' });
   }, WINDOWS[0]);
 

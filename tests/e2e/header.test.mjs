@@ -1,7 +1,7 @@
 // The header's entries, the footer, and the Share dialog.
 import assert from 'node:assert/strict';
 import { assertAccessible } from './harness/axe.mjs';
-import { closeShare, entries, goTo, openCheck, openShare, sharedLink } from './harness/header.mjs';
+import { addToTour, closeShare, entries, goTo, openCheck, openShare, sharedLink } from './harness/header.mjs';
 import { DEVICES } from './harness/layout.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, link, showPanel } from './harness/play.mjs';
@@ -109,23 +109,23 @@ suite('the Share dialog', (test) => {
   );
 
   test(
-    'the Homework tab previews a custom task without the title of the run, and keeps the draft when it is closed',
+    'the Tour tab previews a custom task without the title of the run, and keeps the draft when it is closed',
     async ({ page, open }) => {
       await open('#/play/2pc-commit@4');
       await showPanel(page, 'Notes');
       await page.getByRole('textbox', { name: 'Title' }).fill('Crash Checkout');
-      const dialog = await openShare(page, 'Homework');
+      const dialog = await addToTour(page);
+      await button(dialog, 'Inventory is blocked').click();
       await dialog.getByRole('region', { name: 'Preview' }).getByText('Custom task', { exact: true }).waitFor();
       await dialog.getByLabel('Title', { exact: true }).fill('Why it <b>blocks</b>');
       await dialog.getByLabel('Instructions').fill('Use one crash.');
-      await button(dialog, 'Inventory is blocked').click();
       const preview = dialog.getByRole('region', { name: 'Preview' });
       for (const text of ['Why it <b>blocks</b>', 'Use one crash.', 'Goal: Inventory is blocked.']) {
         await preview.getByText(text, { exact: true }).waitFor();
       }
       await preview.frameLocator('iframe').getByRole('slider', { name: 'Position in' }).waitFor();
       await closeShare(page);
-      await openShare(page, 'Homework');
+      await openShare(page, 'Tour');
       await link(dialog, 'Open the task').click();
       await page.getByRole('heading', { level: 1, name: 'Why it <b>blocks</b>' }).waitFor();
       await page.getByText('Use one crash.').waitFor();
@@ -137,7 +137,7 @@ suite('the Share dialog', (test) => {
     'pressing a selected goal condition again removes it from the homework',
     async ({ page, open }) => {
       await open('#/play/2pc-commit');
-      const dialog = await openShare(page, 'Homework');
+      const dialog = await addToTour(page);
       const condition = button(dialog, 'Inventory is blocked');
 
       for (const goal of ['blocked(p1)', '']) {
@@ -153,7 +153,7 @@ suite('the Share dialog', (test) => {
     'homework gets an answer key from the worker, and a goal without one can still be set',
     async ({ page, open }) => {
       await open('#/play/2pc-commit');
-      const dialog = await openShare(page, 'Homework');
+      const dialog = await addToTour(page);
       const goal = dialog.getByLabel('Goal', { exact: true });
       await goal.fill('violated(AC1) and faults = 0');
       await dialog.getByText('No solution was found.').waitFor();
@@ -161,7 +161,7 @@ suite('the Share dialog', (test) => {
 
       await goal.fill('blocked(p1) and faults <= 1');
       const key = await link(dialog, 'Open the answer key').getAttribute('href');
-      assert.equal(await dialog.getByRole('textbox', { name: 'Homework link' }).inputValue(), key.split('~')[0]);
+      assert.equal(await dialog.getByRole('textbox', { name: 'Tour link' }).inputValue(), key.split('~')[0]);
       await page.goto(key);
       await page.getByText('You reached the goal.').waitFor();
       await page.getByText('You may do anything but delay a message or fire a timer.').waitFor();

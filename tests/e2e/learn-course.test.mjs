@@ -192,7 +192,7 @@ suite('the course', (test) => {
 
 suite('the task builder', (test) => {
   test(
-    'the task builder names the starting run, can remove its faults, and keeps a separate draft in each tab',
+    'the task builder names the starting run, can remove its faults, and shares its draft between tabs',
     async ({ page, open, context }) => {
       await open('learn/task-builder.html#1_wvuhQEKAgABBAA');
       assert.equal(await page.getByLabel('Starting run').inputValue(), '2pc-coordinator-crash');
@@ -205,11 +205,12 @@ suite('the task builder', (test) => {
       await other.goto(page.url());
       assert.equal(await other.getByLabel('Title').inputValue(), 'Block <p1>');
       await other.getByLabel('Title').fill('Another task');
+      await eventually(async () => assert.equal(await page.getByLabel('Title').inputValue(), 'Another task'));
 
       await link(page, 'Skip to content').press('Enter');
       await page.reload();
       await link(page, 'Open the task').click();
-      await page.getByRole('heading', { level: 1, name: 'Block <p1>' }).waitFor();
+      await page.getByRole('heading', { level: 1, name: 'Another task' }).waitFor();
     },
     STILL,
   );

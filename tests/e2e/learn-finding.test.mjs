@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { assertAccessible } from './harness/axe.mjs';
-import { openShare } from './harness/header.mjs';
+import { addToTour } from './harness/header.mjs';
 import { PHONE, outOfView } from './harness/layout.mjs';
 import { live } from './harness/learn.mjs';
 import { eventually } from './harness/patience.mjs';
@@ -131,9 +131,11 @@ suite('the Concepts page', (test) => {
 });
 
 suite('the ways from the playground into Learn', (test) => {
-  test('a first visitor is one step from the first task', async ({ page, open }) => {
+  test('a first visitor reaches the first task through the tour', async ({ page, open }) => {
     await open('');
-    await link(page, 'Start the course').first().click();
+    await link(page, 'Take the five-minute tour').click();
+    await button(page, 'The end').click();
+    await page.getByRole('link', { name: /^Start the course/ }).click();
     await page.getByRole('heading', { level: 1, name: '1. Two-phase commit' }).waitFor();
   });
 
@@ -168,7 +170,7 @@ suite('a task that a visitor makes', (test) => {
 
   test('comes from the run in Play, goes as a link, and is solved', async ({ page, open, browserContext }) => {
     await open('#/play/2pc-commit');
-    await openShare(page, 'Homework');
+    await addToTour(page);
     await goal(page).fill('messages = 4N');
     await page.getByText(/^The starting run already reaches this goal/).waitFor();
     await goal(page).fill('down(p1)');
@@ -177,7 +179,7 @@ suite('a task that a visitor makes', (test) => {
     await page.getByLabel('Instructions').fill('Take p1 away.');
     await assertAccessible(page);
     const address = await link(page, 'Open the task').getAttribute('href');
-    await button(page, 'Copy homework link').click();
+    await button(page, 'Copy tour link').click();
     await eventually(async () => assert.equal(await page.evaluate(() => navigator.clipboard.readText()), address));
 
     const student = await (await browserContext({ reducedMotion: 'reduce', viewport: PHONE.viewport })).newPage();
@@ -193,11 +195,12 @@ suite('a task that a visitor makes', (test) => {
     await student.keyboard.press('End');
     await student.getByText('You reached the goal.').waitFor();
     await eventually(async () => {
-      const { y, height } = await student.getByRole('link', { name: /^Link to your answer/ }).boundingBox();
+      const { y, height } = await student.getByLabel('Your name').boundingBox();
       assert.ok(y + height <= student.viewportSize().height, 'the result is scrolled into view');
     });
     await student.reload();
-    const answer = await student.getByRole('link', { name: /^Link to your answer/ }).evaluate((it) => it.href);
+    await student.getByText('Your run reaches the goal.').waitFor();
+    const answer = student.url();
     const teacher = await (await browserContext({ reducedMotion: 'reduce' })).newPage();
     await teacher.goto(answer);
     await teacher.getByText('This link includes a submitted answer').waitFor();
@@ -210,7 +213,7 @@ suite('a task that a visitor makes', (test) => {
     await page.getByRole('cell', { name: '<b>B</b>' }).waitFor();
     await assertAccessible(page);
     await button(page, 'Copy the table').click();
-    await eventually(async () => assert.match(await page.evaluate(() => navigator.clipboard.readText()), /\n1\t'=A\tPassed\t1\t\r?\n2\t/));
+    await eventually(async () => assert.match(await page.evaluate(() => navigator.clipboard.readText()), /\n1\t'=A\tPassed\t1\t1\t1\t[^\n]*\n2\t/));
     await page.getByLabel('Your task’s link').fill(answer);
     await page.getByText(/^This is an answer link/).waitFor();
     assert.equal(await page.getByRole('table').count(), 0);

@@ -35,7 +35,7 @@ const ON_PHONE = [
 ];
 const PARTS = `.own-system, .families, #variant, .protocol-button, .size, .run-tools > button, .picker, .dashboard > h2, .fault-buttons, .fault-hint, .fault-chips,
   .stage-slot, .narration, .buttons, .beats, .crash-map-toggle, .crash-map select, .crash-bar, .run-next, .stage-counters > li, .cost-row > button, .tabs,
-  .message-count, .play-title, .play-problem, .conclusion-outcome, .conclusion-reasons, .conclusion .actions > *, .start-course, .notice`;
+  .message-count, .play-title, .play-problem, .conclusion-outcome, .conclusion-reasons, .conclusion .actions > *, .start-tour, .notice`;
 
 /** Runs in the page. Describes each part that is out of view, overlaps another, or hides some of its text. */
 function flaws({ inView, parts, whole }) {
@@ -119,14 +119,14 @@ suite('a library run at its end', (test) => {
     }
   });
 
-  test('the conclusion of a blocked run has three main buttons, and its crash map shows the phases from Prepare to Commit', async ({
+  test('the conclusion of a blocked run has its question and one main button, and its crash map shows the phases from Prepare to Commit', async ({
     page,
     open,
   }) => {
     await open('#/play/1RJegTAMQBQMAAQAEAAEDWUVTAAsyDrHdmJcK');
     await button(page, 'Change the waiting rule').waitFor();
     await button(page, "Why can't they just decide?").waitFor();
-    assert.equal(await outcome(page).locator('button:not(.plain)').count(), 3);
+    assert.equal(await outcome(page).locator('button:not(.plain)').count(), 2);
 
     await showCrashMap(page);
     await eventually(async () =>

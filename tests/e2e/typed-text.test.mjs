@@ -1,7 +1,7 @@
 // Typed text and other work survive playback, a closed panel and a change of tab.
 import assert from 'node:assert/strict';
 import { stopClock } from './harness/clock.mjs';
-import { closeShare, openShare } from './harness/header.mjs';
+import { addToTour, closeShare, openShare } from './harness/header.mjs';
 import { eventually, settled } from './harness/patience.mjs';
 import { button, card, faultChips, link, showPanel, slider, step } from './harness/play.mjs';
 import { SAGA } from './harness/saga.mjs';
@@ -223,12 +223,12 @@ suite('homework', (test) => {
     'removed faults stay removed, and an answer is in the address and outlives its tab',
     async ({ page, open, context }) => {
       await open('#/play/2pc-coordinator-crash@0');
-      await openShare(page, 'Homework');
+      await addToTour(page);
       await page.getByLabel('Goal', { exact: true }).fill('down(C)');
       await button(page, 'Remove the faults from the starting run').click();
       const task = await link(page, 'Open the task').getAttribute('href');
       await closeShare(page);
-      await openShare(page, 'Homework');
+      await openShare(page, 'Tour');
       assert.equal(await link(page, 'Open the task').getAttribute('href'), task);
 
       const student = await context.newPage();
@@ -236,9 +236,8 @@ suite('homework', (test) => {
       await student.getByRole('button', { name: /^Process C, / }).press('Enter');
       await student.getByRole('menuitem', { name: 'Crash here' }).press('Enter');
       await student.keyboard.press('End');
-      await button(student, 'Copy the link').waitFor();
-      const answer = await student.getByRole('link', { name: /^Link to your answer/ }).evaluate((it) => it.href);
-      await student.waitForURL(answer);
+      await student.getByText('Your run reaches the goal.').waitFor();
+      await student.waitForURL((url) => url.href.startsWith(`${task}~`));
       await student.close();
 
       await page.goto(task);

@@ -8,7 +8,7 @@ use coordinator_engine::{
     scenario::{Link, Scenario},
     simulate::{is_recorded, simulate},
 };
-use coordinator_learn::task_link::TaskLink;
+use coordinator_learn::tour::Tour;
 use coordinator_saga::Attachment;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -185,8 +185,9 @@ fn a_task_link_keeps_its_run_goal_faults_and_text() {
             if release.commit == "e5ffda5" { lecture() } else { run_in("2pc-commit").scenario };
         let links = site(&release).links;
         let code = links["task"].rsplit(['#', '/']).next().expect("the link has a code");
-        let task = TaskLink::parse(code).expect("the link opens");
-        assert_eq!((&*task.goal, &*task.text), ("down(p1)", "Stop p1 & explain “why”."));
+        let tour = Tour::parse(code).expect("the link opens");
+        let (_, task) = tour.tasks().next().expect("it has a task");
+        assert_eq!((&*task.goal, &*tour.scenes[0].text), ("down(p1)", "Stop p1 & explain “why”."));
         assert_eq!(task.may, ["crash"]);
         assert_eq!(task.block().expect("the task is valid").1, run);
     }

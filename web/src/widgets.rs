@@ -24,6 +24,7 @@ pub(crate) mod picture;
 pub(crate) mod presentation;
 pub(crate) mod rich_text;
 pub(crate) mod scene;
+pub mod slide;
 pub(crate) mod smaller_cases;
 pub mod space_time;
 pub mod stage;

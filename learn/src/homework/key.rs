@@ -18,8 +18,8 @@ use coordinator_protocols::protocol::ProtocolFamily;
 use crate::{
     judge::VOTE,
     run,
-    submissions::Assignment,
-    task_link::{TaskLink, TaskLinkError},
+    submissions::Grader,
+    task::{Task, TaskError},
 };
 
 /// The maximum number of searches for one task. The smaller ones come first.
@@ -45,9 +45,9 @@ pub enum Outcome {
 /// A series of searches for a solution. The caller runs them, so that a page can use its worker.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeySearch {
-    task: TaskLink,
+    task: Task,
     start: Scenario,
-    grader: Assignment,
+    grader: Grader,
     waiting: VecDeque<SearchSettings>,
     finished: usize,
     /// The result if no further search finds anything.
@@ -56,7 +56,7 @@ pub struct KeySearch {
 
 impl KeySearch {
     /// Plans the searches for a task.
-    pub fn new(task: &TaskLink) -> Result<Self, TaskLinkError> {
+    pub fn new(task: &Task) -> Result<Self, TaskError> {
         let (goal, start) = task.parsed_goal()?;
         let goals = search_goals(&goal, &start);
 
@@ -93,8 +93,7 @@ impl KeySearch {
         let waiting = VecDeque::from(waiting);
 
         let why = "a search needs a condition on the processes or a violation, such as `down(p1)`";
-        let (grader, outcome) =
-            (Assignment::of(&task.code()?)?, Outcome::NotSearchable(why.into()));
+        let (grader, outcome) = (Grader::new(task)?, Outcome::NotSearchable(why.into()));
         Ok(Self { task: task.clone(), start, grader, waiting, finished: 0, outcome })
     }
 
@@ -158,7 +157,7 @@ impl KeySearch {
     }
 }
 
-impl TaskLink {
+impl Task {
     fn allows(&self, action: &str) -> bool {
         self.may.is_empty() || self.may.iter().any(|id| id == action)
     }
@@ -199,7 +198,7 @@ fn fault_limit(goal: &Expression) -> u32 {
 
 /// Returns every way to share at most `limit` faults among the allowed kinds, the fewest first.
 /// Each has the allowed repairs, which `faults` does not count.
-fn budgets(task: &TaskLink, limit: u32) -> Vec<Budget> {
+fn budgets(task: &Task, limit: u32) -> Vec<Budget> {
     let kinds = BUDGET_KINDS.iter().map(|info| info.kind.info());
     let kinds: Vec<_> =
         kinds.filter(|it| it.nature == Nature::Fault && task.allows(it.id)).collect();

@@ -4,17 +4,17 @@ use coordinator_engine::{explore::SearchSettings, scenario::LIBRARY, simulate::s
 use coordinator_explain::job::JobBuilder;
 
 use super::*;
-use crate::{judge::Score, submissions::Assignment};
+use crate::{judge::Score, submissions::Grader};
 
-fn task(run: &str, goal: &str) -> TaskLink {
-    TaskLink { run: run.into(), goal: goal.into(), ..TaskLink::default() }.with_delays(false)
+fn task(run: &str, goal: &str) -> Task {
+    Task { run: run.into(), goal: goal.into(), ..Task::default() }.with_delays(false)
 }
 
 fn job((link, settings): (String, SearchSettings)) -> JobBuilder {
     JobBuilder::new(run::read(&link).unwrap(), settings)
 }
 
-fn searched(task: &TaskLink) -> Outcome {
+fn searched(task: &Task) -> Outcome {
     let mut search = KeySearch::new(task).unwrap();
     while let Some(pending) = search.pending() {
         let job = job(pending).start().map_err(|error| error.to_string());
@@ -23,8 +23,8 @@ fn searched(task: &TaskLink) -> Outcome {
     search.outcome().unwrap().clone()
 }
 
-fn passes(task: &TaskLink, answer: &str) -> bool {
-    Assignment::of(&task.code().unwrap()).unwrap().passes(&run::read(answer).unwrap())
+fn passes(task: &Task, answer: &str) -> bool {
+    Grader::new(task).unwrap().passes(&run::read(answer).unwrap())
 }
 
 /// Returns each `break` block of the course, with the path of its page.
@@ -68,7 +68,7 @@ fn the_key_reaches_the_goal() {
 fn a_search_goes_on_after_a_run_that_the_grader_fails() {
     // The first saga that a search finds unfinished has stopped at another step.
     let (_, exercise) = exercises().into_iter().find(|it| it.0.ends_with("half-done.md")).unwrap();
-    let task = TaskLink::of_exercise(&exercise).unwrap();
+    let task = Task::of_exercise(&exercise).unwrap();
     assert!(matches!(searched(&task), Outcome::Found(_)));
 }
 
@@ -77,9 +77,9 @@ fn a_run_that_the_grader_fails_is_no_key() {
     // A search finds a blocked participant, but ignores the number of messages.
     for goal in ["blocked(p1) and messages = 0 and faults <= 1", "down(C, p1) and faults <= 1"] {
         let task =
-            TaskLink { may: vec!["crash".into()], ..task("protocol: 2pc\nparticipants: 1", goal) };
+            Task { may: vec!["crash".into()], ..task("protocol: 2pc\nparticipants: 1", goal) };
         assert_eq!(searched(&task), Outcome::NotFound, "{goal}");
-        assert!(task.new_code().is_ok());
+        assert!(task.check_new().is_ok());
     }
 }
 
@@ -89,7 +89,7 @@ fn a_goal_that_cannot_be_searched_can_be_set() {
         let task = task("2pc-commit", goal);
         let outcome = searched(&task);
         assert!(matches!(&outcome, Outcome::NotSearchable(why) if why.contains(reason)), "{goal}");
-        assert!(task.new_code().is_ok());
+        assert!(task.check_new().is_ok());
     }
 }
 
@@ -97,13 +97,13 @@ fn a_goal_that_cannot_be_searched_can_be_set() {
 fn only_a_goal_that_needs_a_saga_in_doubt_is_refused_and_its_old_link_opens() {
     for goal in ["blocked(s1)", "ever in_doubt and faults <= 1", "blocked or in_doubt(s2)"] {
         let task = task("checkout", goal);
-        assert!(matches!(task.new_code(), Err(TaskLinkError::NeverInDoubt)), "{goal}");
-        assert!(Assignment::of(&task.code().unwrap()).is_ok());
+        assert!(matches!(task.check_new(), Err(TaskError::NeverInDoubt)), "{goal}");
+        assert!(Grader::new(&task).is_ok());
     }
     for goal in ["blocked or down(s1)", "not blocked and down(s1)"] {
-        assert!(task("checkout", goal).new_code().is_ok(), "{goal}");
+        assert!(task("checkout", goal).check_new().is_ok(), "{goal}");
     }
-    assert!(task("2pc-commit", "violated(AC1) and faults <= 1").new_code().is_ok());
+    assert!(task("2pc-commit", "violated(AC1) and faults <= 1").check_new().is_ok());
 }
 
 #[test]
@@ -111,16 +111,13 @@ fn a_new_task_that_counts_faults_forbids_delays_unless_they_are_allowed() {
     let late_vote = "protocol: 2pc\nparticipants: 3\nonce the 1st message from p1 to C is in flight: \
                      delay the 1st message from p1 to C by 200 ticks";
     let new = task("2pc-commit", "decided(abort) by p1 and faults = 0");
-    let stored = TaskLink { may: Vec::new(), ..new.clone() };
-    let listed = TaskLink { may: vec!["crash".into()], ..new.clone() };
+    let stored = Task { may: Vec::new(), ..new.clone() };
+    let listed = Task { may: vec!["crash".into()], ..new.clone() };
 
     assert!(!passes(&new, late_vote) && !passes(&listed, late_vote));
     assert!(passes(&stored, late_vote));
     assert!(passes(&stored.with_delays(true), late_vote));
-    assert!(passes(
-        &TaskLink { may: vec!["delay".into()], ..listed }.with_delays(false),
-        late_vote
-    ));
+    assert!(passes(&Task { may: vec!["delay".into()], ..listed }.with_delays(false), late_vote));
     assert!(passes(&task("2pc-commit", "decided(abort) by p1"), late_vote));
     assert_eq!(
         new.block().unwrap().0.offers().unwrap(),
@@ -163,8 +160,9 @@ fn every_exercise_of_the_course_can_be_set_and_graded() {
     let exercises = exercises();
     assert!(exercises.len() > 20);
     for (page, exercise) in exercises {
-        let task = TaskLink::of_exercise(&exercise).unwrap();
-        let grader = Assignment::of(&task.new_code().expect(&page)).unwrap();
+        let task = Task::of_exercise(&exercise).unwrap();
+        task.check_new().expect(&page);
+        let grader = Grader::new(&task).unwrap();
         let passes = |answer: &str| grader.passes(&run::read(answer).unwrap());
         assert!(passes(exercise.solution.as_ref().unwrap()), "{page}");
         assert!(!exercise.wrong.iter().any(|wrong| passes(&wrong.run)), "{page}");

@@ -4,15 +4,15 @@ mod wrapping;
 
 use coordinator_input::repair_link;
 
+use crate::hand_in::{self, MAX_NAME};
 use wrapping::{Line, unwrapped};
 
 /// The maximum number of submissions that are read from one paste.
 pub const MAX_SUBMISSIONS: usize = 500;
-/// The maximum length of a name, in characters. Longer ones are truncated.
-const MAX_NAME: usize = 200;
 
 /// The characters other than `\r\n` that end a line.
-const LINE_ENDS: [char; 7] = ['\n', '\r', '\u{b}', '\u{c}', '\u{85}', '\u{2028}', '\u{2029}'];
+pub(super) const LINE_ENDS: [char; 7] =
+    ['\n', '\r', '\u{b}', '\u{c}', '\u{85}', '\u{2028}', '\u{2029}'];
 /// The characters that separate cells, or a name from its link.
 const SEPARATORS: &str = ",;:|\"–—";
 
@@ -36,11 +36,9 @@ pub struct Submission {
 /// The target of a link, with its link codes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Target {
-    Answer {
-        task: String,
-        run: String,
-    },
-    Task(String),
+    HandIn(String),
+    /// The [address](crate::tour::Address) of a scene, which may have an answer.
+    Tour(String),
     /// A run in Play.
     Run(String),
     /// Any other page.
@@ -169,7 +167,7 @@ fn name_by_text_before(links: &mut [NamedLink]) {
 }
 
 /// Joins pieces of text, without the separators around them.
-fn name(pieces: &[&str]) -> String {
+pub(super) fn name(pieces: &[&str]) -> String {
     let is_separator = |it: char| it.is_whitespace() || SEPARATORS.contains(it);
     let words = pieces.iter().flat_map(|it| it.trim_matches(is_separator).split_whitespace());
     let name = words.collect::<Vec<_>>().join(" ");
@@ -197,18 +195,14 @@ fn target(link: &str) -> Target {
     if let Some(run) = fragment.strip_prefix("/play/") {
         return Target::Run(run.into());
     }
+    if let Some(code) = fragment.strip_prefix(hand_in::ROUTE) {
+        return Target::HandIn(code.into());
+    }
 
     // The query of the page may have tracking parameters, but that of a mail filter has the link
     // itself.
     let page = page.rsplit("://").next().unwrap_or_default().split('?').next().unwrap_or_default();
     let is_task_page = page.trim_end_matches(".html").ends_with("/task");
-    let Some(codes) = fragment.strip_prefix("/task/").or_else(|| is_task_page.then_some(fragment))
-    else {
-        return Target::Other;
-    };
-
-    match codes.split_once('~') {
-        Some((task, run)) => Target::Answer { task: task.into(), run: run.into() },
-        None => Target::Task(codes.into()),
-    }
+    let address = fragment.strip_prefix("/task/").or_else(|| is_task_page.then_some(fragment));
+    address.map_or(Target::Other, |address| Target::Tour(address.into()))
 }

@@ -1,25 +1,40 @@
+mod class;
+
 use coordinator_engine::{
     program::Program,
-    scenario::{Draft, Link},
+    scenario::{Draft, Link, Scenario},
 };
 use coordinator_lab::TEMPLATES;
 
 use super::*;
+use crate::{judge, run};
 
 const PAGE: &str = "https://example.org/learn/task.html#";
 const SOLUTION: &str = "2pc-coordinator-crash";
 
-fn task() -> TaskLink {
+fn task() -> Task {
     let (run, goal) = ("2pc-commit".into(), "blocked(p1) and faults <= 1".into());
-    TaskLink { run, goal, may: vec!["crash".into()], ..TaskLink::default() }
+    Task { run, goal, may: vec!["crash".into()], ..Task::default() }
 }
 
-fn answer(task: &TaskLink, run: &str) -> String {
-    format!("{PAGE}{}~{}", task.code().unwrap(), Link::new(run::read(run).unwrap()).code())
+fn answer(task: &Task, run: &str) -> String {
+    format!("{PAGE}{}~{}", code(task), Link::new(run::read(run).unwrap()).code())
 }
 
-fn grade(task: &TaskLink, text: &str) -> Vec<Row> {
-    let assignment = Assignment::parse(&format!("{PAGE}{}", task.code().unwrap())).unwrap();
+fn code(task: &Task) -> String {
+    Tour::of_task("", String::new(), task.clone()).code().unwrap()
+}
+
+fn assignment(task: &Task) -> Assignment {
+    Assignment::parse(&format!("{PAGE}{}", code(task))).unwrap()
+}
+
+fn details(row: &Row) -> String {
+    assignment(&task()).details(row)
+}
+
+fn grade(task: &Task, text: &str) -> Vec<Row> {
+    let assignment = assignment(task);
     Paste::read(text).submissions.iter().map(|it| assignment.grade(it)).collect()
 }
 
@@ -39,7 +54,10 @@ fn names_are_read_from_spreadsheets_and_mail() {
         (link.clone(), ""),
     ] {
         let rows = grade(&task(), &line);
-        let rows: Vec<_> = rows.iter().map(|it| (&*it.name, it.mark, it.faults)).collect();
+        let rows: Vec<_> = rows
+            .iter()
+            .map(|it| (&*it.name, it.mark(), it.results[0].replay.as_ref().map(|it| it.faults)))
+            .collect();
         assert_eq!(rows, [(name, Mark::Passed, Some(1))], "{line}");
     }
 }
@@ -66,7 +84,7 @@ fn a_name_above_a_link_belongs_to_it_only_in_mail() {
         (format!("{bad}\nAnn\n{good}"), &[("", Mark::Failed), ("Ann", unread), ("", passed)]),
     ] {
         let rows = grade(&task(), &text);
-        let rows: Vec<_> = rows.iter().map(|it| (&*it.name, it.mark)).collect();
+        let rows: Vec<_> = rows.iter().map(|it| (&*it.name, it.mark())).collect();
         assert_eq!(rows, expected, "{text}");
     }
 }
@@ -83,7 +101,7 @@ fn several_links_on_a_line_have_their_own_names() {
         (format!("{good}\t{bad}\tA"), ["A", "A"], Mark::Failed),
     ] {
         let rows = grade(&task(), &line);
-        let rows: Vec<_> = rows.iter().map(|it| (&*it.name, it.mark)).collect();
+        let rows: Vec<_> = rows.iter().map(|it| (&*it.name, it.mark())).collect();
         assert_eq!(rows, [(names[0], Mark::Passed), (names[1], second)], "{line}");
     }
 }
@@ -96,11 +114,12 @@ fn every_line_with_text_has_a_row_whatever_its_ending() {
     let lines = ["Name\tLink", "", &link, cut, only_task, "B https://example.org", " \t"];
     for ending in ["\n", "\r\n", "\r", "\u{2028}"] {
         let rows = grade(&task(), &lines.join(ending));
-        let marks: Vec<_> = rows.iter().map(|it| (it.line, it.mark == Mark::Unreadable)).collect();
+        let marks: Vec<_> =
+            rows.iter().map(|it| (it.line.unwrap(), it.mark() == Mark::Unreadable)).collect();
         assert_eq!(marks, [(1, true), (3, false), (4, true), (5, true), (6, true)]);
     }
     for end in 1..link.len() {
-        assert_eq!(grade(&task(), &link[..end])[0].mark, Mark::Unreadable, "{end}");
+        assert_eq!(grade(&task(), &link[..end])[0].mark(), Mark::Unreadable, "{end}");
     }
 }
 
@@ -117,15 +136,15 @@ fn reading_stops_at_the_limit_and_says_where() {
 fn only_an_answer_to_the_teachers_task_passes() {
     let result = |link: String| grade(&task(), &link).remove(0);
     for other in [
-        TaskLink { goal: "down".into(), ..task() },
-        TaskLink { may: Vec::new(), ..task() },
-        TaskLink { run: "2pc-abort".into(), ..task() },
+        Task { goal: "down".into(), ..task() },
+        Task { may: Vec::new(), ..task() },
+        Task { run: "2pc-abort".into(), ..task() },
     ] {
-        assert_eq!(result(answer(&other, SOLUTION)).mark, Mark::OtherTask, "{other:?}");
+        assert_eq!(result(answer(&other, SOLUTION)).mark(), Mark::OtherTask, "{other:?}");
     }
     let reworded =
-        TaskLink { text: "Hi".into(), goal: "blocked(p1) and faults<=1".into(), ..task() };
-    assert_eq!(result(answer(&reworded, SOLUTION)).mark, Mark::Passed);
+        Task { question: "Hi".into(), goal: "blocked(p1) and faults<=1".into(), ..task() };
+    assert_eq!(result(answer(&reworded, SOLUTION)).mark(), Mark::Passed);
     for (run, reason) in [
         ("2pc-commit", "Inventory committed"),
         ("3pc-commit", "change the protocol"),
@@ -133,14 +152,14 @@ fn only_an_answer_to_the_teachers_task_passes() {
         ("protocol: 2pc\nat tick 1: drop the 1st message from C to p1", "drop a message"),
     ] {
         let row = result(answer(&task(), run));
-        assert!(row.mark == Mark::Failed && row.details.contains(reason), "{row:?}");
+        assert!(row.mark() == Mark::Failed && details(&row).contains(reason), "{row:?}");
     }
 }
 
 #[test]
 fn removing_the_starting_fault_does_not_pass() {
-    let task = TaskLink { run: SOLUTION.into(), goal: "not blocked".into(), ..task() };
-    assert_eq!(grade(&task, &answer(&task, "2pc-commit"))[0].mark, Mark::NeedsReview);
+    let task = Task { run: SOLUTION.into(), goal: "not blocked".into(), ..task() };
+    assert_eq!(grade(&task, &answer(&task, "2pc-commit"))[0].mark(), Mark::NeedsReview);
 }
 
 #[test]
@@ -152,24 +171,24 @@ fn preventing_the_starting_fault_does_not_pass() {
             format!("protocol: 2pc\nparticipants: 3\njust after p1's {write} log write: crash p1");
         let run = Link::new(run::read(&start).unwrap()).code();
         let goal = "up(p1) and decided(abort) by p2".into();
-        let task = TaskLink { run, goal, may: vec!["drop".into()], ..task() };
+        let task = Task { run, goal, may: vec!["drop".into()], ..task() };
         let row = grade(&task, &answer(&task, &format!("{start}\n{drop}"))).remove(0);
-        assert_eq!(row.mark, mark, "{row:?}");
+        assert_eq!(row.mark(), mark, "{row:?}");
     }
 }
 
 #[test]
 fn an_answer_with_another_workflow_does_not_pass() {
-    let task = TaskLink { run: "workflow-parallel".into(), goal: "down(s3)".into(), ..task() };
+    let task = Task { run: "workflow-parallel".into(), goal: "down(s3)".into(), ..task() };
     let mut honest = run::read(&task.run).unwrap().draft();
     let crash = run::read("protocol: saga-orchestrated\nparticipants: 3\nat tick 5: crash s3");
     honest.interventions.extend(crash.unwrap().interventions.clone());
     let honest = honest.build().unwrap();
     let swapped = Scenario::from_json(&honest.to_json().replace("ShipOrder", "SendOrder")).unwrap();
     let [honest, swapped] = [honest, swapped].map(|it| Link::new(it).code());
-    assert_eq!(grade(&task, &answer(&task, &honest))[0].mark, Mark::Passed);
+    assert_eq!(grade(&task, &answer(&task, &honest))[0].mark(), Mark::Passed);
     let row = grade(&task, &answer(&task, &swapped)).remove(0);
-    assert!(row.mark == Mark::Failed && row.details.contains("change the protocol"), "{row:?}");
+    assert!(row.mark() == Mark::Failed && details(&row).contains("change the protocol"), "{row:?}");
 }
 
 #[test]
@@ -200,9 +219,10 @@ fn no_cell_becomes_a_formula_or_another_cell() {
         ("Jo-Ann", "Jo-Ann"),
     ] {
         let row =
-            Row { name: name.into(), details: String::new(), ..grade(&task(), "a").remove(0) };
-        let expected = format!("Line\tName\tResult\tFaults\tDetails\n1\t{cell}\tUnreadable\t\t");
-        assert_eq!(spreadsheet(&[row]), expected);
+            Row { name: name.into(), remarks: String::new(), ..grade(&task(), "a").remove(0) };
+        let headings = "Line\tName\tResult\tScene 1 points\tScene 1 faults\tTotal\tDetails";
+        let expected = format!("{headings}\n1\t{cell}\tUnreadable\t\t\t\t");
+        assert_eq!(assignment(&task()).tab_separated(&[row]), expected);
     }
 }
 
@@ -211,7 +231,7 @@ fn an_intact_link_to_a_program_is_not_called_damaged() {
     let program = Program::parse(TEMPLATES[0].source).unwrap();
     let link = Link::new(Draft::of_program(&program, 2).build().unwrap());
     let rows = grade(&task(), &format!("A https://example.org/#/play/{}", link.code()));
-    assert!(rows[0].details.ends_with("It opens in the Lab."), "{}", rows[0].details);
+    assert!(details(&rows[0]).ends_with("It opens in the Lab."), "{}", details(&rows[0]));
 }
 
 #[test]
@@ -220,7 +240,7 @@ fn an_answer_may_have_more_patience_but_not_less() {
         let mut draft = run::read(SOLUTION).unwrap().draft();
         draft.environment.patience_ticks = patience;
         let link = answer(&task(), &Link::new(draft.build().unwrap()).code());
-        assert_eq!(grade(&task(), &link)[0].mark, mark);
+        assert_eq!(grade(&task(), &link)[0].mark(), mark);
     }
 }
 
@@ -246,17 +266,17 @@ fn a_link_that_mail_has_wrapped_is_read() {
     for width in 20..=80 {
         let (margin, ending) = [("", "\n"), ("> ", "\r\n"), (">> ", " \r\n")][width % 3];
         let rows = grade(&task(), &wrapped(&mail, width, margin, ending));
-        let rows: Vec<_> = rows.iter().map(|it| (&*it.name, it.mark)).collect();
+        let rows: Vec<_> = rows.iter().map(|it| (&*it.name, it.mark())).collect();
         assert_eq!(rows, expected, "{width}");
     }
 }
 
 #[test]
 fn a_wrapped_link_to_the_task_is_read_even_from_a_field_for_one_line() {
-    let code = task().code().unwrap();
+    let code = code(&task());
     for (margin, ending) in [("", "\n"), ("> ", "\r\n"), ("> ", " ")] {
         let link = wrapped(&format!("{PAGE}{code}"), 30, margin, ending);
-        assert_eq!(Assignment::parse(&link).unwrap().code(), code);
+        assert_eq!(Assignment::parse(&link).unwrap().code, code);
     }
 }
 
@@ -265,7 +285,7 @@ fn a_link_that_is_cut_off_does_not_swallow_the_next_student() {
     let link = answer(&task(), SOLUTION);
     let rows = grade(&task(), &format!("Ann {}\nBo\nCy {link}", &link[..76]));
     let rows: Vec<_> =
-        rows.iter().map(|it| (it.line, &*it.name, it.mark == Mark::Passed)).collect();
+        rows.iter().map(|it| (it.line.unwrap(), &*it.name, it.mark() == Mark::Passed)).collect();
     assert_eq!(rows, [(1, "Ann", false), (2, "Bo", false), (3, "Cy", true)]);
 }
 
@@ -278,11 +298,10 @@ fn library_runs_and_identical_answers_get_a_remark_and_the_same_result() {
     let retitled = Link::new(retitled.build().unwrap()).code();
 
     let links = [SOLUTION, own, other, &retitled].map(|run| answer(&task(), run));
-    let mut rows = grade(&task(), &links.join("\n"));
-    remark_on_identical(&mut rows);
+    let rows = assignment(&task()).gradebook(&grade(&task(), &links.join("\n")), "", &[]);
 
-    assert!(rows.iter().all(|row| row.mark == Mark::Passed), "{rows:?}");
-    assert!(rows[0].details.starts_with("This is the library’s run “The coordinator crashes"));
+    assert!(rows.iter().all(|row| row.mark() == Mark::Passed), "{rows:?}");
+    assert!(details(&rows[0]).starts_with("This is the library’s run “The coordinator crashes"));
     let identical = "One of 2 identical answers, the first on line 2.";
-    assert_eq!([1, 2, 3].map(|row| &*rows[row].details), [identical, "", identical]);
+    assert_eq!([1, 2, 3].map(|row| details(&rows[row])), [identical, "", identical]);
 }

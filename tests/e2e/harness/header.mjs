@@ -70,13 +70,23 @@ export async function importRun(page, name, text) {
 /**
  * Opens the Share dialog and returns it.
  * @param {Page} page
- * @param {'Download' | 'Embed' | 'QR code' | 'Homework'} [tab]
+ * @param {'Download' | 'Embed' | 'QR code' | 'Tour'} [tab]
  */
 export async function openShare(page, tab) {
   await button(page, 'Share').click();
   const dialog = page.getByRole('dialog', { name: /^Share / });
   await dialog.waitFor();
   if (tab) await button(dialog, tab).click();
+  return dialog;
+}
+
+/**
+ * Adds the run or comparison to the draft of a tour, and returns the Share dialog, which stays open.
+ * @param {Page} page
+ */
+export async function addToTour(page) {
+  const dialog = await openShare(page, 'Tour');
+  await button(dialog, 'Add to my tour').click();
   return dialog;
 }
 

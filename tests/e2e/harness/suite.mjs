@@ -66,7 +66,7 @@ async function runOne({ folder, server, paths, browser, run, options }) {
       await page.goto(server.url + fragment);
       await page.locator('h1:not(.loading h1, .first-visit h1)').first().waitFor();
       // A page of Learn has its heading, and forms that take an answer, before the application has loaded.
-      if (options?.javaScriptEnabled !== false) await page.locator('html[data-mounts=learn]:not([data-live])').waitFor({ state: 'detached' });
+      if (options?.javaScriptEnabled !== false) await page.locator('html:is([data-mounts=learn], [data-mounts=tour]):not([data-live])').waitFor({ state: 'detached' });
     };
     const expectProblem = (pattern) => expected.push(pattern);
     /** Another visitor: a context of its own, as closely watched. */

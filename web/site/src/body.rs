@@ -271,7 +271,7 @@ impl<'a> Reader<'a> {
 
     /// Inserts a computed number that links to its run.
     fn number(&mut self, text: &str, range: &Range<usize>) {
-        let found = claims::number(text, self.page, self.references.runs)
+        let found = claims::number(text, self.page.front.run.as_deref(), self.references.runs)
             .and_then(|(value, run)| Ok((value, self.references.play(&run)?)));
         match found {
             Ok((value, address)) => {

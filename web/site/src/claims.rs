@@ -21,7 +21,7 @@ struct Claim<'a> {
 }
 
 /// Parses `EXPRESSION @ RUN in CONVENTION`. The run and the convention are optional.
-fn parse<'a>(text: &'a str, page: &'a Page) -> Result<Claim<'a>, String> {
+fn parse<'a>(text: &'a str, usual_run: Option<&'a str>) -> Result<Claim<'a>, String> {
     let (text, convention) = match text.rsplit_once(" in ") {
         Some((text, id)) => (
             text,
@@ -35,8 +35,8 @@ fn parse<'a>(text: &'a str, page: &'a Page) -> Result<Claim<'a>, String> {
 
     let (expression, run) = match text.split_once('@') {
         Some((expression, run)) => (expression, run.trim()),
-        None => match &page.front.run {
-            Some(run) => (text, run.as_str()),
+        None => match usual_run {
+            Some(run) => (text, run),
             None => {
                 return Err(format!("`{text}` needs a run: name one, as in `{text} @ 2pc-commit`"));
             }
@@ -58,8 +58,12 @@ fn trace_of(runs: &Runs, run: &str) -> Result<std::rc::Rc<Trace>, String> {
 }
 
 /// Evaluates a numeric claim at the end of its run. Returns the value and the run.
-pub(crate) fn number(text: &str, page: &Page, runs: &Runs) -> Result<(String, String), String> {
-    let claim = parse(text, page)?;
+pub(crate) fn number(
+    text: &str,
+    usual_run: Option<&str>,
+    runs: &Runs,
+) -> Result<(String, String), String> {
+    let claim = parse(text, usual_run)?;
     let trace = trace_of(runs, claim.run)?;
     if let Some(key) = claim.expression.strip_circumfix("value(", ')') {
         return Ok((statements::final_value(&trace, key)?, claim.run.to_owned()));
@@ -74,7 +78,7 @@ pub(crate) fn number(text: &str, page: &Page, runs: &Runs) -> Result<(String, St
 
 /// Verifies that a condition holds at the end of its run, and returns the run.
 pub(crate) fn condition(text: &str, page: &Page, runs: &Runs) -> Result<String, String> {
-    let claim = parse(text, page)?;
+    let claim = parse(text, page.front.run.as_deref())?;
     let trace = trace_of(runs, claim.run)?;
     let expression =
         judge::expression(claim.expression, &trace.scenario).map_err(|error| error.to_string())?;

@@ -33,7 +33,7 @@ pub(crate) fn of(pages: &[(Page, Body)], manual: &Manual) -> Directory {
         .map(|(page, body)| of_page(page, body));
     // The list of mistakes is the catalogue, which is indexed as a page.
     let lists = Kind::ALL.into_iter().filter(|kind| *kind != Kind::Mistake).map(of_list);
-    let tools = TOOL_PAGES.iter().filter(|tool| !tool.aliases.is_empty()).map(of_tool);
+    let tools = TOOL_PAGES.iter().map(of_tool);
     let course: Vec<Found<'_>> = in_order
         .chain(LIBRARY.iter().map(of_run))
         .chain(lists)

@@ -24,7 +24,7 @@ use crate::{
 };
 
 pub(crate) use course::home;
-pub(crate) use lists::{exercises, list, search, shell};
+pub(crate) use lists::{exercises, list, search, shell, tour_player};
 
 /// The shared page layout, and the page's location relative to Learn.
 struct Frame<'a> {

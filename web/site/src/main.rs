@@ -34,6 +34,7 @@ mod static_block;
 #[cfg(test)]
 mod tests;
 mod tool_pages;
+mod tours;
 mod verify;
 mod why;
 
@@ -131,6 +132,7 @@ impl Site {
         }
 
         review::mark(&mut read);
+        complaints.extend(tours::NAMES.iter().filter_map(|it| tours::code(root, it, runs).err()));
 
         complaints.extend(paths::Path::all().iter().flat_map(|path| path.complaints(&pages)));
         if let Some(catalogue) = pages.iter().find(|page| catalogue::is(page)) {
@@ -263,6 +265,7 @@ fn build(out: &Path, head_tags: &str) -> Result<String> {
     for tool in &TOOL_PAGES {
         write(&format!("{}.html", tool.name), &html::shell(tool, head_tags))?;
     }
+    write("task.html", &html::tour_player(&references, head_tags))?;
     write("search.html", &html::search(&read, &manual, head_tags))?;
     write("directory.txt", &directory::of(&read, &manual).text())?;
     manual.write(out, head_tags)?;

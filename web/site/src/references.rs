@@ -15,6 +15,7 @@ use crate::{
     page::{Kind, Page},
     runs::Runs,
     tool_pages::TOOL_PAGES,
+    tours,
 };
 
 /// The available link targets.
@@ -83,6 +84,7 @@ impl References<'_> {
             "tool" => {
                 Err(format!("there is no tool `{rest}`: write `tool:grade` or `tool:task-builder`"))
             }
+            "tour" => found(self.tour(rest)?, "to-run"),
             "manual" => found(manual::link(self.root, rest)?, "to-page"),
             "test" => self.test(rest).and_then(|address| found(address, "to-test")),
             "http" | "https" => found(link.to_owned(), "to-elsewhere"),
@@ -117,6 +119,17 @@ impl References<'_> {
             }
         }
         Ok(format!("{TO_ROOT}compare.html#/compare/{list}"))
+    }
+
+    /// Returns the URL that plays a built-in tour or, for `NAME/copy`, opens it in the task builder.
+    fn tour(&self, reference: &str) -> Result<String, String> {
+        let name = reference.trim_end_matches("/copy");
+        let code = tours::code(self.root, name, self.runs).map_err(|it| it.to_string())?;
+        Ok(if name == reference {
+            format!("{TO_LEARN}task.html#{name}")
+        } else {
+            format!("{TO_LEARN}task-builder.html#{code}")
+        })
     }
 
     /// Returns the URL of a page, given its file name or an alias.

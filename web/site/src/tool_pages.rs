@@ -1,4 +1,4 @@
-//! The pages for custom tasks, whose content comes from their URL or from the visitor.
+//! The pages that make and grade tours, whose content comes from their URL or from the visitor.
 
 /// A page that consists of one live widget.
 pub(crate) struct ToolPage {
@@ -6,27 +6,21 @@ pub(crate) struct ToolPage {
     pub(crate) name: &'static str,
     pub(crate) title: &'static str,
     pub(crate) summary: &'static str,
-    /// Search terms. A page without any is not in the index.
+    /// Search terms.
     pub(crate) aliases: &'static [&'static str],
 }
 
-pub(crate) const TOOL_PAGES: [ToolPage; 3] = [
-    ToolPage {
-        name: "task",
-        title: "Custom task",
-        summary: "Inject faults into the run to reach the goal.",
-        aliases: &[],
-    },
+pub(crate) const TOOL_PAGES: [ToolPage; 2] = [
     ToolPage {
         name: "task-builder",
-        title: "Make a task",
-        summary: "Choose a run and a goal, then share the task as a link. Your draft is saved in this browser.",
-        aliases: &["set homework", "task builder"],
+        title: "Make a tour or a task",
+        summary: "Put runs in order for a lecture, or give them goals for homework, then share them as one link. Your draft is saved in this browser.",
+        aliases: &["set homework", "task builder", "make a task", "make an assignment"],
     },
     ToolPage {
         name: "grade",
         title: "Grade submissions",
-        summary: "Paste your students’ answer links. Each run is replayed against your own task.",
+        summary: "Paste your students’ links, or add their files. Each run is replayed against your own task.",
         aliases: &["mark homework", "grade homework", "marking", "check answers"],
     },
 ];

@@ -1,4 +1,4 @@
-//! The entry point. Mounts the playground, Compare, the Lab or Learn's widgets, depending on the
+//! The entry point. Mounts the playground, Compare, the Lab, a tour or Learn's widgets, depending on the
 //! page.
 use std::rc::Rc;
 
@@ -17,7 +17,7 @@ use coordinator_web::{
         opening::Opening,
         store::{Acts, Playback, State},
     },
-    widgets::controls::homework,
+    widgets::controls::tour,
 };
 use wasm_bindgen_futures::spawn_local;
 
@@ -28,7 +28,7 @@ fn main() {
     typing::apply_before_presses();
     use_theme::apply_stored();
     chunks::register_designs(|| Box::pin(async { parts::designs().await.ok() }));
-    homework::register(|| Box::pin(async { parts::homework().await.ok() }));
+    tour::register(|| Box::pin(async { parts::builder().await.ok() }));
 
     match page::mounts().as_deref() {
         // If a chunk fails to load, the static page remains. It is either readable on its own, or a
@@ -38,6 +38,8 @@ fn main() {
         Some("lab") => spawn_local(async { drop(parts::lab().await) }),
         #[cfg(feature = "course")]
         Some("learn") => spawn_local(async { drop(parts::learn().await) }),
+        #[cfg(feature = "course")]
+        Some("tour") => spawn_local(async { drop(parts::tour().await) }),
         _ => playground(),
     }
 }
@@ -87,10 +89,13 @@ const SOURCE: Source = Source(
 /// Code that a first visit does not need. In a release build, each entry becomes a chunk that is
 /// fetched on demand and contains the code reachable only from that entry.
 mod parts {
-    use super::{Acts, Compare, Later, homework::Builder, use_address};
+    use super::{Acts, Compare, Later, tour::Builder, use_address};
     use coordinator_web::routes::link::enable_designs;
     #[cfg(feature = "course")]
-    use coordinator_web::{app::Lab, pages::learn};
+    use coordinator_web::{
+        app::Lab,
+        pages::{compare, learn},
+    };
     use wasm_split_helpers::SplitLoaderError;
 
     macro_rules! parts {
@@ -119,7 +124,7 @@ mod parts {
         designs: () = enable_designs();
 
         /// The task builder of the Share dialog.
-        homework: Builder = super::homework::builder;
+        builder: Builder = super::tour::builder;
 
         /// The other views of the playground.
         later: &'static Later = Later::views();
@@ -142,6 +147,13 @@ mod parts {
         learn: () = {
             enable_designs();
             learn::mount();
+        };
+
+        /// The player of tours and custom tasks.
+        #[cfg(feature = "course")]
+        tour: () = {
+            enable_designs();
+            learn::mount_tour(compare::scene::scene);
         };
     }
 }

@@ -196,7 +196,7 @@ fn imported_work(merged: &Merged) -> String {
     words.extend(merged.others.iter().map(|content| {
         match content {
             Content::Place => " Imported your place in the course.",
-            Content::Draft => " Imported a homework draft.",
+            Content::Draft => " Imported the draft of a tour.",
             Content::Drafts => {
                 " Imported homework, which is under “Switch to another draft” in the task builder."
             }

@@ -17,6 +17,7 @@ mod measures;
 mod overview;
 mod pane;
 mod rows;
+pub mod scene;
 mod showing;
 mod shown;
 pub(crate) mod state;

@@ -1,7 +1,6 @@
 //! Makes a generated Learn page interactive by replacing its static blocks with components. Only
 //! Learn loads this chunk.
 
-mod attempts;
 pub(crate) mod block_view;
 mod break_it;
 mod choices;
@@ -23,23 +22,22 @@ mod proof_trial;
 mod prove;
 mod search;
 mod set_homework;
-mod task_page;
+mod tour;
 mod use_fold;
 
 use coordinator_learn::blocks::Block;
 use gloo_events::EventListener;
 use web_sys::{Document, Element};
-use yew::{AppHandle, BaseComponent};
+use yew::{AppHandle, BaseComponent, Callback, Html};
 
 use crate::{
     platform::{dialog, focus, progress},
-    widgets::{controls::header::SiteTools, task_builder::TaskBuilderPage},
+    widgets::{controls::header::SiteTools, slide::TourFrame, task_builder::TaskBuilderPage},
 };
 use block_view::{BlockView, BlockViewProps, Title};
 use drill::Drill;
 use progress_bar::SavedProgress;
 use search::Search;
-use task_page::TaskPage;
 
 /// The attribute that holds a block's definition as JSON.
 const ATTRIBUTE: &str = "data-block";
@@ -73,6 +71,23 @@ pub fn mount() {
 
     if let Some(root) = document.document_element() {
         mounting::mount_in_order(blocks(&root), &root);
+    }
+}
+
+/// Mounts the page of tours and custom tasks, which shows a comparison with `comparison`.
+pub fn mount_tour(comparison: fn(String, TourFrame) -> Html) {
+    mount_part::<SiteTools>(focus::first(&format!("[{LIVE}=tools]")));
+    if let Some(place) = focus::first(tour::MOUNT_POINT) {
+        let comparison = Callback::from(move |(address, frame)| comparison(address, frame));
+        place.set_inner_html("");
+        yew::Renderer::<tour::TourPage>::with_root_and_props(
+            place,
+            tour::TourPageProps { comparison },
+        )
+        .render();
+    }
+    if let Some(root) = focus::first(":root") {
+        let _ = root.set_attribute(LIVE, "");
     }
 }
 
@@ -129,7 +144,6 @@ fn mount_parts(document: &Document) {
     let part = |name: &str| document.query_selector(&format!("[{LIVE}={name}]")).ok().flatten();
     mount_part::<SavedProgress>(part("progress"));
     mount_part::<SiteTools>(part("tools"));
-    mount_part::<TaskPage>(part("task"));
     mount_part::<TaskBuilderPage>(part("task-builder"));
     mount_part::<grading::Grading>(part("grade"));
     mount_part::<print_button::PrintButton>(part("print"));

@@ -32,7 +32,7 @@ use crate::{
         window::use_is_wide,
     },
 };
-use story::{Headline, challenges, conclusion, start_course, story};
+use story::{Headline, challenges, conclusion, start_tour, story};
 use tabs::Tabs;
 
 /// The properties of [`Play`].
@@ -62,7 +62,10 @@ pub fn Play(props: &PlayProps) -> Html {
         "play",
         column.class(),
         state.details().diagram.then_some("has-diagram"),
-        state.shows_outcome().then_some("has-outcome")
+        state.shows_outcome().then_some("has-outcome"),
+        state.is_quiet().then_some("is-quiet"),
+        state.awaits_play().then_some("awaits-play"),
+        (!run.scenario().is_undisturbed()).then_some("is-disturbed")
     );
     let skip_to_faults = |_| focus_fault_buttons();
 
@@ -171,6 +174,7 @@ fn stage(state: &State, at: &Rc<AtCursor>, is_wide: bool, dispatch: &Dispatch) -
             <div class="transport" role="group" aria-label="Transport">
                 if !is_wide {
                     { challenges(state, is_wide, dispatch) }
+                    if state.is_quiet() { { start_tour(run) } }
                 }
                 { beat_controls(state, (0, run.end()), dispatch) }
                 if !is_wide && run.capabilities().has_costs() {
@@ -218,8 +222,8 @@ fn side_column(
             if is_wide {
                 { challenges(state, is_wide, dispatch) }
             }
-            if column != Column::Settings {
-                { start_course(&state.run) }
+            if column != Column::Settings && (is_wide || !state.is_quiet()) {
+                { start_tour(&state.run) }
             }
         </div>
     }

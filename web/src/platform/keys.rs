@@ -65,6 +65,7 @@ table! {
     OTHER_TASK_ATTEMPTS = "coordinator-task-attempts": OtherAttempts,
     RECENT_RUNS = "coordinator-runs": Runs,
 
+    STUDENT_NAME = "coordinator-student-name": Preference,
     LAST_CHANGE = "coordinator-learn-change": Preference,
     IMPORTED = "coordinator-imported": Preference,
     THEME = "coordinator-theme": Preference,

@@ -1,4 +1,4 @@
-//! The homework drafts and answers that an import has set aside, because the user had their own.
+//! The homework drafts and answers that wait, because the user has another one open.
 //!
 //! Each is a line of a list. The lines that can replace each other begin with the same prefix.
 
@@ -7,6 +7,14 @@ use super::{keys::Key, storage};
 /// Returns whether a list has a line with this prefix.
 pub(crate) fn has_any(list: Key<'_>, prefix: &str) -> bool {
     storage::read(list).is_some_and(|lines| lines.lines().any(|line| line.starts_with(prefix)))
+}
+
+/// Adds a line, unless the list has it. Returns whether the list has it now. The browser's quota
+/// limits the list.
+pub(crate) fn add(list: Key<'_>, line: &str) -> bool {
+    let lines = storage::read(list).unwrap_or_default();
+    let others = lines.lines().filter(|other| *other != line);
+    storage::keep(list, &others.chain([line]).flat_map(|it| [it, "\n"]).collect::<String>())
 }
 
 /// Takes the value that has waited longest, and sets `open` aside in its place. Returns `None` if

@@ -1,13 +1,17 @@
 //! URLs of Learn. They are relative to the site's root unless stated otherwise.
 
 use coordinator_engine::scenario::{Link, Scenario};
+use coordinator_input::repair_link;
+use coordinator_learn::tour::Address;
 
 /// The search index.
 pub(crate) const DIRECTORY: &str = "learn/directory.txt";
 /// The catalogue “Common mistakes”.
 pub(crate) const CATALOGUE: &str = "learn/reference/common-mistakes.html";
-/// Separates a task from an answer to it. Codes never contain this character.
-const ANSWER: char = '~';
+/// The first question of the interview path.
+pub(crate) const INTERVIEW_PATH: &str = "learn/30-minutes/explain-two-phase-commit.html";
+/// The tour of a first visit.
+pub(crate) const FIRST_TOUR: &str = "learn/task.html#first";
 /// The prefix of a fragment that holds a percent-encoded search query.
 pub(crate) const QUERY: &str = "#q=";
 /// The prefix of a fragment that holds a percent-encoded progress record.
@@ -34,7 +38,7 @@ pub(crate) fn stage_data(name: &str) -> String {
     format!("learn/stages/{name}.json")
 }
 
-/// Returns the URL of a custom task.
+/// Returns the URL of a tour or a custom task.
 pub(crate) fn task(code: &str) -> String {
     format!("learn/task.html#{code}")
 }
@@ -54,12 +58,19 @@ pub(crate) fn grading(code: &str) -> String {
     format!("learn/grade.html#{code}")
 }
 
-/// Appends an answer to the URL of a custom task.
-pub(crate) fn with_answer(task: &str, answer: &Scenario) -> String {
-    format!("{task}{ANSWER}{}", Link::new(answer.clone()).code())
+/// Returns the URL that opens a copy of a tour in the task builder.
+pub(crate) fn builder(code: &str) -> String {
+    format!("learn/task-builder.html#{code}")
 }
 
-/// Splits the text after `#` into the codes of a task and its answer.
-pub(crate) fn split_answer(text: &str) -> (&str, Option<&str>) {
-    text.split_once(ANSWER).map_or((text, None), |(task, answer)| (task, Some(answer)))
+/// Returns the URL of an answer to a scene of a tour.
+pub(crate) fn answer(tour: &str, scene: usize, run: &Scenario) -> String {
+    let code = Link::new(run.clone()).code();
+    task(&Address { tour, scene, answer: Some(&code) }.to_string())
+}
+
+/// Returns the code in the file of a tour, which holds its link.
+pub(crate) fn tour_in(file: &str) -> String {
+    let link = repair_link(file);
+    Address::parse(link.rsplit('#').next().unwrap_or_default()).tour.into()
 }

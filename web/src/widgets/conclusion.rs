@@ -26,8 +26,6 @@ use terms::Terms;
 
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("conclusion.css");
-/// The maximum number of buttons, including the question. Further actions look like links.
-const MAX_BUTTONS: usize = 3;
 
 /// The colour and the words for a kind of outcome.
 pub(crate) struct Look {
@@ -161,9 +159,9 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
     };
 
     let warning = use_analysis(run, offers_everything, remark);
-    let (question, room) = match use_twins(run, offers_everything) {
-        Poll::Ready(Some(pair)) => (twins::question(&pair, &props.dispatch), MAX_BUTTONS - 1),
-        _ => (html! {}, MAX_BUTTONS),
+    let question = match use_twins(run, offers_everything) {
+        Poll::Ready(Some(pair)) => twins::question(&pair, &props.dispatch),
+        _ => html! {},
     };
 
     let explanation = run.explanation();
@@ -214,7 +212,7 @@ pub(crate) fn Conclusion(props: &ConclusionProps) -> Html {
     let outcome = with_whole_amounts(&explanation.outcome);
     let fix = if fix_search.is_pending() { Poll::Pending } else { Poll::Ready(fix) };
     let actions =
-        actions::actions(props, room, fix, safeguard, (*alternatives).as_ref(), (*retry).as_ref());
+        actions::actions(props, fix, safeguard, (*alternatives).as_ref(), (*retry).as_ref());
     // The home page has nothing to explain, so its invitation to break the run comes first.
     let (invitation, actions) =
         if *narrow && run.is_home() { (Some(actions), None) } else { (None, Some(actions)) };

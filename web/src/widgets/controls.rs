@@ -7,6 +7,7 @@ pub(crate) mod choices;
 pub(crate) mod export_formats;
 pub(crate) mod exports;
 pub(crate) mod field;
+pub(crate) mod file_button;
 pub(crate) mod files_menu;
 pub(crate) mod footer;
 pub(crate) mod header;
@@ -32,4 +33,4 @@ pub(crate) mod text_field;
 pub(crate) mod top_bar;
 pub(crate) mod transport;
 
-pub use share::homework;
+pub use share::tour;

@@ -165,7 +165,7 @@ pub(crate) fn Presentation(props: &PresentationProps) -> Html {
 }
 
 /// Returns whether the target of an event is in an element that matches `selector`.
-fn is_within(event: &Event, selector: &str) -> bool {
+pub(super) fn is_within(event: &Event, selector: &str) -> bool {
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     target.is_some_and(|target| matches!(target.closest(selector), Ok(Some(_))))
 }

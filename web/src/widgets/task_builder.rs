@@ -1,65 +1,48 @@
-//! The form that turns a run and a goal into a task link.
+//! The form that turns runs, comparisons and goals into the link of a tour.
 
 mod answer_key;
 mod conditions;
 mod draft;
+mod form;
 mod preview;
+mod scene_draft;
+mod scene_form;
+mod scene_list;
 
 use std::rc::Rc;
 
-use coordinator_engine::fault::{FAULTS, Nature};
 use coordinator_learn::{
-    homework::suggestions,
-    judge::{VOTE, expression, offer},
     run,
-    task_link::{MAX_TITLE, TaskLink, TaskLinkError},
+    task::TaskError,
+    tour::{MAX_LINK, MAX_SCENES, MAX_TITLE, TourError},
 };
-use web_sys::{HtmlInputElement, HtmlTextAreaElement};
+use web_sys::EventTarget;
 use yew::prelude::*;
 
 use super::controls::share::{CopyButton, revealed};
 use crate::{
-    hooks::use_focus_rescued::use_focus_rescued,
-    platform::page,
+    hooks::{use_focus_rescued::use_focus_rescued, use_listener::use_listener},
+    platform::{files, page},
     routes,
     run::model::{labels, run::Run},
 };
 use answer_key::AnswerKey;
+pub(crate) use answer_key::use_key_search;
 use draft::Draft;
+use form::Form;
 use preview::Preview;
+use scene_draft::SceneDraft;
+use scene_form::SceneForm;
+use scene_list::scene_list;
 
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("task_builder/builder.css");
-/// The heading of a task without a title.
-const UNTITLED: &str = "Custom task";
+/// The run of a scene that is added on the builder's own page.
+const FIRST_RUN: &str = "2pc-commit";
+const NOT_SAVED: &str =
+    "This draft could not be saved: it is too long, or browser storage is full or unavailable.";
 
-/// The current draft, and the callback that replaces it.
-struct Form {
-    draft: Draft,
-    set: Callback<Draft>,
-}
-
-impl Form {
-    fn on<E: 'static>(&self, change: impl Fn(&mut Draft, E) + 'static) -> Callback<E> {
-        let draft = self.draft.clone();
-        self.set.reform(move |event| {
-            let mut next = draft.clone();
-            change(&mut next, event);
-            next
-        })
-    }
-
-    fn typed(&self, field: fn(&mut Draft) -> &mut String) -> Callback<InputEvent> {
-        self.on(move |draft, event: InputEvent| {
-            *field(draft) = match event.target_dyn_into::<HtmlTextAreaElement>() {
-                Some(area) => area.value(),
-                None => event.target_unchecked_into::<HtmlInputElement>().value(),
-            };
-        })
-    }
-}
-
-/// Renders the task builder on its own page, where the user also chooses the starting run.
+/// Renders the task builder on its own page, where the user also types each scene's run.
 #[component]
 pub(crate) fn TaskBuilderPage() -> Html {
     html! { <TaskBuilder /> }
@@ -68,241 +51,185 @@ pub(crate) fn TaskBuilderPage() -> Html {
 /// The properties of [`TaskBuilder`].
 #[derive(PartialEq, Properties)]
 pub(crate) struct TaskBuilderProps {
-    /// The starting run. Without one, the form has a field for it.
+    /// The URL fragment of the run or comparison behind the Share dialog.
     #[prop_or_default]
-    pub(crate) run: Option<Rc<Run>>,
-    /// Called with the task's URL whenever it changes, or with `None` while the task is incomplete.
+    pub(crate) scene: Option<String>,
+    /// Called with the tour's URL whenever it changes, or with `None` while it has none.
     #[prop_or_default]
     pub(crate) on_link: Callback<Option<String>>,
 }
 
-/// Renders the buttons that lead to the drafts that an import has set aside.
-fn other_drafts(form: &Form) -> Html {
-    let on_delete = form.on(|draft, _| {
-        if page::confirm("Delete this draft and open the next one? You cannot undo this.") {
-            draft.delete();
+/// Returns the draft, which follows the changes of other tabs, and whether it is saved.
+#[hook]
+fn use_draft(is_page: bool) -> (Form<Draft>, bool) {
+    let state = use_state_eq(|| {
+        let mut draft = Draft::saved();
+        let is_saved = !is_page || draft.follow_address();
+        if is_page && draft.scenes.is_empty() {
+            draft.scenes.push(SceneDraft::of(FIRST_RUN));
+        }
+        (draft, is_saved)
+    });
+
+    // A draft that could not be saved is only here, so it stays.
+    let reload = use_callback((state.setter(), state.1), |_: Event, (state, is_saved)| {
+        if let Some(draft) = is_saved.then(Draft::saved).filter(|it| *it != Draft::default()) {
+            state.set((draft, true));
         }
     });
-    html! {
-        <div class="drafts">
-            <button type="button" onclick={form.on(|draft, _| draft.switch())}>{ "Switch to another draft" }</button>
-            <button type="button" onclick={on_delete}>{ "Delete this draft" }</button>
-        </div>
-    }
+    let window = || web_sys::window().map(EventTarget::from);
+    use_listener(window, "storage", reload.clone());
+    use_listener(window, "pageshow", reload);
+
+    let set = use_callback(state.setter(), |draft: Draft, state| {
+        let is_saved = draft.save();
+        state.set((draft, is_saved));
+    });
+    (Form { draft: state.0.clone(), set }, state.1)
 }
 
-/// Renders the form, the task's link and a preview.
+/// Renders the list of scenes, the fields of one, the tour's link and a preview.
 #[component]
-pub(crate) fn TaskBuilder(props: &TaskBuilderProps) -> Html {
-    let draft = use_state_eq(|| match &props.run {
-        Some(run) => Draft::saved().with_run(run.scenario()),
-        None => Draft::open(),
+pub(crate) fn TaskBuilder(TaskBuilderProps { scene: offered, on_link }: &TaskBuilderProps) -> Html {
+    let (form, is_saved) = use_draft(offered.is_none());
+    let chosen = use_state_eq(|| 0);
+    let choose = use_callback(chosen.setter(), |index, chosen| chosen.set(index));
+    let Draft { title, scenes } = &form.draft;
+    let index = (*chosen).min(scenes.len().saturating_sub(1));
+    let scene = scenes.get(index).map(|scene| SceneForm {
+        draft: scene.clone(),
+        set: form.on(move |draft, scene| draft.scenes[index] = scene),
     });
-    let is_saved = use_state_eq(|| true);
+
+    let run =
+        scenes.get(index).map(|it| if it.has_goal() { it.task().run } else { it.run.clone() });
     let result = use_node_ref();
-    let for_students = draft.for_students();
-    use_focus_rescued(&result, (for_students.run.clone(), Draft::has_other()));
+    use_focus_rescued(&result, (run.clone(), index, scenes.len(), Draft::has_other()));
     let start =
-        use_memo(for_students.run.clone(), |link| Some(Rc::new(Run::of(&run::read(link).ok()?))));
+        use_memo(run, |run| Some(Rc::new(Run::of(&run::link(run.as_ref()?).ok()?.scenario))));
+    let start = (*start).as_ref();
 
-    let set = {
-        let (draft, is_saved) = (draft.setter(), is_saved.setter());
-        Callback::from(move |next: Draft| {
-            let saved = next.save();
-            draft.set(next);
-            is_saved.set(saved);
-        })
-    };
-    let form = Form { draft: (*draft).clone(), set };
-    let Draft { title, task, .. } = &form.draft;
-    let start = (*start).clone();
-    let code = for_students.new_code();
-    let on_run = form.on(|draft, event: InputEvent| {
-        draft.set_run(event.target_unchecked_into::<HtmlInputElement>().value().trim().into());
-    });
-
-    let on_link = props.on_link.clone();
-    use_effect_with(code.as_deref().ok().map(task_url), move |url| on_link.emit(url.clone()));
-
-    let run_title = match &start {
-        Some(run) => labels::sentence(&format!("{} ({})", run.title(), run.protocol())),
-        None => "Unknown run.".into(),
-    };
+    let code = use_memo(form.draft.clone(), Draft::code);
+    let (on_link, link) = (on_link.clone(), code.as_deref().ok().filter(|it| it.len() <= MAX_LINK));
+    use_effect_with(link.map(tour_url), move |url| on_link.emit(url.clone()));
 
     html! {
         <div class="builder">
             <style>{ STYLE }</style>
             <div>
-                if !*is_saved {
-                    <p role="alert" class="against unsaved">{ "This draft could not be saved: it is too long, or browser storage is full or unavailable." }</p>
-                }
-                if Draft::has_other() {
-                    { other_drafts(&form) }
-                }
-                <label for="task-title">{ "Title" }</label>
-                <input id="task-title" type="text" maxlength={MAX_TITLE.to_string()} placeholder={UNTITLED} value={title.clone()}
-                    oninput={form.typed(|draft| &mut draft.title)} />
-                <label for="task-text">{ "Instructions" }</label>
-                <textarea id="task-text" rows="2" value={task.text.clone()} oninput={form.typed(|draft| &mut draft.task.text)} />
-                if props.run.is_none() {
-                    <label for="task-run">{ "Starting run" }</label>
-                    <input id="task-run" type="text" value={task.run.clone()} oninput={on_run} aria-describedby="task-run-help" />
-                    <p id="task-run-help" class="about">
-                        <strong>{ run_title }</strong>{ " To use another run, paste a link from Play or enter a built-in run’s name, such as 2pc-commit." }
-                    </p>
-                }
-                <label for="task-goal">{ "Goal" }</label>
-                <input id="task-goal" type="text" value={task.goal.clone()} oninput={form.typed(|draft| &mut draft.task.goal)}
-                    aria-describedby="task-goal-help" spellcheck="false" />
-                <p id="task-goal-help" class="about">
-                    { "The goal must hold at the end of the student’s run. Type an expression such as " }
-                    <code>{ "violated and faults <= 1" }</code>{ ", or choose conditions with these buttons." }
-                </p>
-                { start.as_ref().map(|start| parts(&form, start)) }
-                { allowed_actions(&form) }
-                { run_choices(&form) }
-                if let Some(content) = start.as_ref().and_then(|start| revealed([start.scenario()])) {
-                    <p>{ format!("The task’s link contains the starting run, and therefore {content}.") }</p>
+                if !is_saved { <p role="alert" class="against unsaved">{ NOT_SAVED }</p> }
+                { draft_buttons(&form, offered.as_deref(), &choose) }
+                if let Some(scene) = &scene {
+                    <label for="task-title">{ "Title" }</label>
+                    <input id="task-title" type="text" maxlength={MAX_TITLE.to_string()} value={title.clone()}
+                        oninput={form.typed(|draft| &mut draft.title)} />
+                    { scene_list(&form, index, &choose) }
+                    { scene_form::fields(scene, start, offered.as_deref()) }
                 }
             </div>
             <div>
-                <div ref={result} tabindex="-1">{ match code {
-                    _ if task.goal.trim().is_empty() => html! {
-                        <p role="status" class="about">{ "The link appears here once you have set a goal." }</p>
-                    },
-                    Ok(code) => task_link(&code, &for_students, props.run.is_none()),
-                    Err(error) => html! {
-                        <>
-                            <p role="status" class="against">{ labels::sentence(&error.to_string()) }</p>
-                            if matches!(error, TaskLinkError::Solved) { { remove_faults(&form) } }
-                        </>
-                    },
+                <div ref={result} tabindex="-1">{ match (&scene, &*code) {
+                    (None, _) => html! {},
+                    (Some(_), Ok(code)) => tour_link(&form.draft, code, index, offered.is_none()),
+                    (Some(scene), Err(error)) => problem(error, index, scene),
                 } }</div>
-                if let Some(start) = start {
-                    <Preview task={for_students} {start} />
+                if let Some((scene, start)) = scenes.get(index).filter(|it| it.has_goal()).zip(start) {
+                    <Preview title={title.clone()} text={scene.text.clone()} task={scene.task()} start={start.clone()} />
                 }
             </div>
         </div>
     }
 }
 
-/// Returns a button that removes the run's faults, if it has any.
-fn remove_faults(form: &Form) -> Option<Html> {
-    let has_faults = !run::read(&form.draft.for_students().run).ok()?.interventions.is_empty();
-    let onclick = form.on(|draft, _: MouseEvent| draft.omits_faults = true);
-    has_faults.then(|| {
-        html! { <button type="button" class="primary" {onclick}>{ "Remove the faults from the starting run" }</button> }
-    })
+/// Renders the buttons that add a scene, and those that lead to other drafts.
+fn draft_buttons(form: &Form<Draft>, offered: Option<&str>, choose: &Callback<usize>) -> Html {
+    let (added, choose) = (SceneDraft::of(offered.unwrap_or(FIRST_RUN)), choose.clone());
+    let on_add = form.on(move |draft, _| {
+        choose.emit(draft.scenes.len());
+        draft.scenes.push(added.clone());
+    });
+    let on_delete = form.on(|draft, _| {
+        if page::confirm("Delete this draft and open the next one? You cannot undo this.") {
+            draft.delete();
+        }
+    });
+
+    let count = form.draft.scenes.len();
+    html! {
+        <div class="drafts">
+            <button type="button" class={offered.map(|_| "primary")} disabled={count >= MAX_SCENES} onclick={on_add}>
+                { if offered.is_some() { "Add to my tour" } else { "Add a scene" } }
+            </button>
+            if count > 0 {
+                <button type="button" onclick={form.on(|draft, _| _ = draft.replace(Draft::default()))}>{ "Start another tour" }</button>
+            }
+            if Draft::has_other() {
+                <button type="button" onclick={form.on(|draft, _| draft.switch())}>{ "Switch to another draft" }</button>
+                <button type="button" onclick={on_delete}>{ "Delete this draft" }</button>
+            }
+            if count >= MAX_SCENES { <p class="about">{ format!("A tour has at most {MAX_SCENES} scenes.") }</p> }
+        </div>
+    }
 }
 
-/// Renders the choices about the parts of the starting run that students do not get.
-fn run_choices(form: &Form) -> Html {
-    let on_notes = form.on(|draft, _: Event| draft.includes_notes = !draft.includes_notes);
-    let on_faults = form.on(|draft, _: MouseEvent| draft.omits_faults = false);
+/// Says why the tour has no link. The scene at `index` is on the screen, and needs no number.
+fn problem(error: &TourError, index: usize, scene: &SceneForm) -> Html {
+    let own = match error {
+        TourError::Scene(number, error) if *number == index + 1 => Some(error),
+        _ => None,
+    };
+    let why = own.map_or_else(|| error.to_string(), ToString::to_string);
     html! {
         <>
-            if form.draft.has_notes() {
-                <label class="kind">
-                    <input type="checkbox" checked={form.draft.includes_notes} onchange={on_notes} />
-                    { "Include my title and notes for this run in the students’ link" }
-                </label>
-            }
-            if form.draft.omits_faults {
-                <p class="about">
-                    { "Students start without this run’s faults. " }
-                    <button type="button" class="plain" onclick={on_faults}>{ "Restore the faults" }</button>
-                </p>
-            }
+            <p role="status" class="against">{ labels::sentence(&why) }</p>
+            if matches!(own, Some(TaskError::Solved)) { { scene_form::remove_faults(scene) } }
         </>
     }
 }
 
-fn allowed_actions(form: &Form) -> Html {
-    let kinds =
-        FAULTS.iter().filter(|info| info.nature != Nature::Order).map(|info| info.id).chain([VOTE]);
-    let kind = |id: &'static str| {
-        let checked = form.draft.task.may.iter().any(|allowed| allowed == id);
-        let onchange = form.on(move |draft, _: Event| {
-            draft.task.may.retain(|allowed| allowed != id);
-            if !checked {
-                draft.task.may.push(id.into());
-            }
-        });
-        let label = labels::capitalized(offer(id).unwrap_or(id));
-        html! { <label key={id} class="kind"><input type="checkbox" {checked} {onchange} />{ label }</label> }
-    };
-
-    let Draft { task, allows_delays, .. } = &form.draft;
-    // A list of actions says itself whether it has the delays.
-    let is_limited = task.may.is_empty() && task.counts_faults();
-    let on_delays = form.on(|draft, _: Event| draft.allows_delays = !draft.allows_delays);
-    let count = match task.may.len() {
-        0 if is_limited && !allows_delays => "all but delays and fired timers".into(),
-        0 => "all".into(),
-        count => format!("{count} selected"),
-    };
-
-    html! {
-        <>
-            <details>
-                <summary>{ "Allowed actions: " }{ count }</summary>
-                <fieldset>
-                    <legend>{ "Select none to allow all" }</legend>
-                    <div class="kinds">{ for kinds.map(kind) }</div>
-                </fieldset>
-            </details>
-            if is_limited {
-                <label class="kind">
-                    <input type="checkbox" checked={*allows_delays} onchange={on_delays} />
-                    { "Allow delays and fired timers, which do not count as faults" }
-                </label>
-            }
-        </>
-    }
-}
-
-/// Renders the buttons that add a condition to the goal, or remove it.
-fn parts(form: &Form, start: &Run) -> Html {
-    let part = |text: String| {
-        let words = expression(&text, start.scenario()).ok()?.sentence(&start.trace.setup);
-        let is_chosen = conditions::contains(&form.draft.task.goal, &text);
-
-        let condition = text.clone();
-        let onclick = form.on(move |draft, _: MouseEvent| {
-            draft.task.goal = conditions::toggled(&draft.task.goal, &condition);
-        });
-        Some(html! {
-            <button type="button" class="part" title={text} aria-pressed={is_chosen.to_string()} {onclick}>{ words }</button>
-        })
-    };
-
-    let buttons: Html = suggestions(start.scenario()).into_iter().filter_map(part).collect();
-    html! { <div class="goal-parts" role="group" aria-label="Conditions">{ buttons }</div> }
-}
-
-fn task_url(code: &str) -> String {
+fn tour_url(code: &str) -> String {
     page::absolute(&routes::learn::task(code))
 }
 
-/// Renders the finished link, below the result of the search for a solution. In the Share dialog,
-/// the field with the URL is already at the top.
-fn task_link(code: &str, task: &TaskLink, has_field: bool) -> Html {
-    let url = task_url(code);
-    // The title and the instructions do not affect a solution, so typing them starts no search.
-    let search = format!("{} {:?} {}", task.run, task.may, task.goal);
+/// Renders the finished link, below the search for a solution to the scene at `index`. In the Share
+/// dialog, the field with the URL is already at the top.
+fn tour_link(draft: &Draft, code: &str, index: usize, has_field: bool) -> Html {
+    let url = tour_url(code);
+    let is_assignment = draft.scenes.iter().any(SceneDraft::has_goal);
+    let (open, copy) = if is_assignment && draft.scenes.len() == 1 {
+        ("Open the task", "Copy the task’s link")
+    } else {
+        ("Open the tour", "Copy the tour’s link")
+    };
+    let task = draft.scenes.get(index).filter(|it| it.has_goal()).map(SceneDraft::task);
+    let runs: Vec<_> = draft.scenes.iter().flat_map(SceneDraft::runs).collect();
+    let file = format!("{url}\n");
+    let on_save = move |_| _ = files::download("tour.txt", "text/plain", &file);
+
     html! {
         <div class="task-link">
-            <div><AnswerKey key={search} task={task.clone()} url={url.clone()} /></div>
-            <p>{ format!("The students’ link is {} characters long.", url.chars().count()) }</p>
-            if has_field {
-                <input type="text" aria-label="Link to the task" readonly=true value={url.clone()} />
+            if let Some(task) = task {
+                // The words and the points do not affect a solution, so typing them starts no search.
+                <div><AnswerKey key={format!("{} {:?} {}", task.run, task.may, task.goal)} task={task.clone()} code={code.to_owned()} scene={index} /></div>
             }
-            <a href={url.clone()}>{ "Open the task" }</a>
-            <CopyButton label="Copy the task’s link" text={url} />
-            <p>
-                { "When the answers are in, " }
-                <a href={page::absolute(&routes::learn::grading(code))}>{ "grade the submissions" }</a>{ " together." }
-            </p>
+            if let Some(content) = revealed(&runs) {
+                <p>{ format!("The link contains each scene’s run, and therefore {content}.") }</p>
+            }
+            <a href={url.clone()}>{ open }</a>
+            <button type="button" onclick={on_save}>{ "Save as a file" }</button>
+            if code.len() > MAX_LINK {
+                <p>{ "This tour is too long for a link. Send its file, which opens on " }<a href={tour_url("")}>{ "the page of tours" }</a>{ "." }</p>
+            } else {
+                <CopyButton label={copy} text={url.clone()} />
+                if has_field { <input type="text" aria-label="Link" readonly=true value={url.clone()} /> }
+                <p>{ format!("The link is {} characters long.", url.chars().count()) }</p>
+            }
+            if is_assignment {
+                <p>
+                    { "When the answers are in, " }
+                    <a href={page::absolute(&routes::learn::grading(code))}>{ "grade the submissions" }</a>{ " together." }
+                </p>
+            }
         </div>
     }
 }

@@ -29,7 +29,7 @@ const GATE: [&str; 5] = [
     "runner-isolation.test.mjs",
 ];
 /// The files that the release check runs in addition to those of the gate.
-const RELEASE_CHECK: [&str; 22] = [
+const RELEASE_CHECK: [&str; 24] = [
     "touching.test.mjs",
     "input.test.mjs",
     "stage-layout.test.mjs",
@@ -44,6 +44,8 @@ const RELEASE_CHECK: [&str; 22] = [
     "compare-faults.test.mjs",
     "tutorial.test.mjs",
     "task-checklist.test.mjs",
+    "tour.test.mjs",
+    "assignment.test.mjs",
     // The user's work
     "backup.test.mjs",
     "lab-sharing.test.mjs",

@@ -5,10 +5,14 @@
 use coordinator_engine::scenario::Scenario;
 
 use super::{Target, ends_link, link_start, target};
-use crate::{run, task_link::TaskLink};
+use crate::{
+    hand_in::HandIn,
+    run,
+    tour::{Address, Tour},
+};
 
 /// The maximum number of lines that continue one link.
-const MAX_LINES: usize = 200;
+const MAX_LINES: usize = 600;
 
 /// A line of the pasted text, with those that continue its links.
 pub(super) struct Line {
@@ -65,23 +69,23 @@ fn continuation(text: &str, following: &[&str]) -> usize {
     count
 }
 
-/// The task and the run in a link.
+/// The data in a link.
 #[derive(PartialEq)]
-struct Content {
-    task: Option<TaskLink>,
-    run: Option<Scenario>,
+enum Content {
+    HandIn(HandIn),
+    Tour(Tour, Option<Scenario>),
+    Run(Scenario),
 }
 
 /// Returns the content of a link, or `None` if the link is incomplete.
 fn content(link: &str) -> Option<Content> {
-    let (task, run) = match target(link) {
-        Target::Answer { task, run } => (Some(task), Some(run)),
-        Target::Task(task) => (Some(task), None),
-        Target::Run(run) => (None, Some(run)),
+    Some(match target(link) {
+        Target::HandIn(code) => Content::HandIn(HandIn::parse(&code)?),
+        Target::Tour(fragment) => {
+            let Address { tour, answer, .. } = Address::parse(&fragment);
+            Content::Tour(Tour::parse(tour).ok()?, answer.map(run::read).transpose().ok()?)
+        }
+        Target::Run(code) => Content::Run(run::read(&code).ok()?),
         Target::Other | Target::Nothing => return None,
-    };
-    Some(Content {
-        task: task.as_deref().map(TaskLink::parse).transpose().ok()?,
-        run: run.as_deref().map(run::read).transpose().ok()?,
     })
 }

@@ -10,8 +10,9 @@ use crate::{
     catalogue,
     manual::Manual,
     page::{Kind, Page},
-    references::TO_LEARN,
+    references::{References, TO_LEARN},
     tool_pages::ToolPage,
+    tours,
 };
 
 /// Returns the ids of a page's required exercises, separated by spaces.
@@ -162,13 +163,29 @@ pub(crate) fn search(pages: &[(Page, Body)], manual: &Manual, head_tags: &str) -
     Frame { title: "Search", summary, to_learn: "", head_tags, data: None }.around(&main)
 }
 
+/// Renders the page that plays the tour in its URL, with the codes of the built-in tours.
+pub(crate) fn tour_player(references: &References<'_>, head_tags: &str) -> String {
+    let attribute = |name| {
+        let code = tours::code(references.root, name, references.runs).unwrap_or_default();
+        format!(r#" data-tour-{name}="{code}""#)
+    };
+    let main = format!(
+        r#"<h1>Tour</h1><section class="block" data-live="task"{}><p>Loading… A tour needs JavaScript.</p></section>"#,
+        tours::NAMES.map(attribute).concat()
+    );
+    let summary = "A tour, a lecture or an assignment about distributed transactions.";
+    let page = Frame { title: "Tour", summary, to_learn: "", head_tags, data: None }.around(&main);
+    // The player is a chunk of its own, so that lessons do not load the code of comparisons.
+    page.replacen(r#"data-mounts="learn""#, r#"data-mounts="tour""#, 1)
+}
+
 /// Renders a page whose content comes from its URL or from the visitor.
 pub(crate) fn shell(tool: &ToolPage, head_tags: &str) -> String {
     let &ToolPage { name: part, title, summary, .. } = tool;
     let main = format!(
         "<nav class=\"crumbs\" aria-label=\"You are here\"><a href=\"index.html\">Learn</a></nav>\
          <h1>{title}</h1><p class=\"summary\">{summary}</p><section class=\"block\" data-live=\"{part}\">\
-         <p>Enable JavaScript to create, open or grade <a href=\"task.html\">a custom task</a>.</p></section>"
+         <p>Enable JavaScript to create or grade <a href=\"task.html\">a tour or a custom task</a>.</p></section>"
     );
     Frame { title, summary, to_learn: "", head_tags, data: None }.around(&main)
 }

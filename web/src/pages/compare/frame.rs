@@ -20,11 +20,11 @@ use crate::{
 
 /// A comparison that allows playback but no edits.
 #[derive(Clone, PartialEq)]
-struct Played(State);
+pub(super) struct Played(pub(super) State);
 
 impl Played {
     /// Builds the state from a URL, ignoring presentation mode.
-    fn of(address: &str) -> Self {
+    pub(super) fn of(address: &str) -> Self {
         let mut state = State::of(address);
         state.walk(&RunAction::View(ViewChange::Go(Screen::Play)));
         Self(state)

@@ -11,7 +11,10 @@ use super::{
     state::{Action, State},
 };
 use crate::{
-    routes::{compare::in_theme, theme::Theme},
+    routes::{
+        compare::{Address, in_theme},
+        theme::Theme,
+    },
     run::store::{Dispatch, Transport},
     widgets::{
         controls::{
@@ -93,10 +96,11 @@ pub(super) fn Showing(props: &ShowingProps) -> Html {
             </>
         };
         let embed = html! { <Embedding state={state.clone()} dispatch={dispatch.clone()} /> };
+        let scene = Address { row: 0, diagram: false, batch: None, ..state.address() }.to_string();
         let revealed = revealed(state.lineup.runs());
         let is_open = is_open.setter();
         let onclose = Callback::from(move |_: Event| is_open.set(false));
-        html! { <ShareDialog title="Share this comparison" {link} {revealed} {fields} {downloads} {embed} {onclose} /> }
+        html! { <ShareDialog title="Share this comparison" {link} {revealed} {fields} {downloads} {embed} {scene} {onclose} /> }
     });
 
     html! {

@@ -36,13 +36,7 @@ pub(super) fn presentation(
     dispatch: &Dispatch,
     on_run: &OnRun,
 ) -> Html {
-    let progress = Progress {
-        cursor: bounded(state.row),
-        end: bounded(state.end()),
-        playing: state.is_playing(),
-        speed: state.panes[0].state.speed,
-        has_notes: state.notes().next().is_some(),
-    };
+    let progress = progress(state);
     let tools = html! { <div class="compare compare-tools">{ fault_controls(state) }</div> };
     html! {
         <Presentation title={state.title()} {progress} {tools} dispatch={dispatch.clone()}>
@@ -50,6 +44,17 @@ pub(super) fn presentation(
             { told(state) }
             { runs(state, Some(on_run)) }
         </Presentation>
+    }
+}
+
+/// Returns the playback state of a comparison, whose steps are its rows.
+pub(super) fn progress(state: &State) -> Progress {
+    Progress {
+        cursor: bounded(state.row),
+        end: bounded(state.end()),
+        playing: state.is_playing(),
+        speed: state.panes[0].state.speed,
+        has_notes: state.notes().next().is_some(),
     }
 }
 

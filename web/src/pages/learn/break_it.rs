@@ -1,10 +1,6 @@
 //! An exercise in which the learner injects faults to reach a goal.
 
-use coordinator_engine::{
-    analysis::formulas,
-    scenario::{Link, Scenario},
-    simulate::simulate,
-};
+use coordinator_engine::{analysis::formulas, scenario::Link, simulate::simulate};
 use coordinator_learn::{
     blocks::Break,
     judge::{Judged, Score},
@@ -15,60 +11,55 @@ use coordinator_protocols::protocol::{Convention, Formula};
 use yew::prelude::*;
 
 use super::{
-    attempts,
     block_view::broken,
     goal_card::{goal_card, result},
     hints::Hints,
-    player::{END, Extra, Place, Player},
+    player::{Extra, Place, Player},
     set_homework::SetHomework,
-    task_page::ScrollToSolution,
 };
 use crate::{
-    platform::{page, progress},
-    routes,
+    platform::{focus, page, progress},
     run::exercise,
-    widgets::{controls::share::CopyButton, rich_text::rich},
+    widgets::rich_text::rich,
 };
 
 /// The number of changes to the run, and hints read, after which the solution is offered.
 const TRIES: usize = 2;
-/// The warning for an attempt at a custom task.
-const NOT_SAVED: &str = "Browser storage is full or unavailable, so your answer was not saved. \
-                         Keep this page’s address, which contains it.";
 
 /// The properties of [`BreakIt`].
 #[derive(Clone, PartialEq, Properties)]
 pub(super) struct BreakItProps {
     pub(super) task: Break,
     pub(super) id: AttrValue,
-    /// A submitted solution to show initially, at its last step.
+    /// The run with which a custom task opens.
     #[prop_or_default]
-    pub(super) answer: Option<Scenario>,
-    /// The URL of a custom task, to which a solution's code is appended.
+    pub(super) resume: Option<Link>,
+    /// Saves an attempt at a custom task, which is not part of the course's progress.
     #[prop_or_default]
-    pub(super) address: Option<AttrValue>,
+    pub(super) on_attempt: Option<Callback<Link>>,
 }
 
 /// Renders a `break` exercise.
 #[component]
 pub(super) fn BreakIt(props: &BreakItProps) -> Html {
-    let BreakItProps { task, id, answer, address } = props;
+    let BreakItProps { task, id, resume, on_attempt } = props;
+    let is_custom = on_attempt.is_some();
     let place = use_state_eq(|| None::<Place>);
     let hints_read = use_state_eq(|| 0_usize);
-    let is_saved = use_state_eq(|| true);
     let edits = use_mut_ref(|| 0_usize);
     let watched = *use_memo((), |()| exercise::watched_in_break(task));
 
-    let resume = use_memo((), |()| match answer {
-        Some(answer) => Some(Link { cursor: Some(END), ..Link::new(answer.clone()) }),
-        None => Link::parse_without_program(&saved(id, address.as_deref())?).ok(),
+    let resume = use_memo((), |()| {
+        if is_custom {
+            return resume.clone();
+        }
+        Link::parse_without_program(&progress::submitted(id)?).ok()
     });
     let on_place = {
         let (place, props, edits) = (place.clone(), props.clone(), edits.clone());
-        let set_saved = is_saved.setter();
         Callback::from(move |at: Place| {
             if let Some(before) = &*place {
-                save(&props, before, &at, &set_saved);
+                save(&props, before, &at);
                 let is_edit = before.run.scenario() != at.run.scenario();
                 *edits.borrow_mut() += usize::from(is_edit);
             }
@@ -96,35 +87,31 @@ pub(super) fn BreakIt(props: &BreakItProps) -> Html {
     let on_read = Callback::from(move |()| hints_read.set(*hints_read + 1));
     html! {
         <>
-            if !*is_saved {
-                <p class="not-kept" role="alert">{ NOT_SAVED }</p>
-            }
             { goal_card(&judged) }
             <Player scenario={start} resume={(*resume).clone()} at={Some(0)} may={task.may.clone()} extra={Extra::Faults(watched)} {result} {on_place} />
-            if solved {
+            if solved && is_custom {
+                <ScrollToNext />
+            } else if solved {
                 <div class="solved">
                     if let Some(after) = &task.after {
                         <p>{ rich(after) }</p>
                     }
                     { scores(task, place.as_ref()) }
-                    { own(place.as_ref(), address.as_ref()) }
+                    { place.as_ref().map(own) }
                 </div>
-            }
-            if address.is_some() && solved {
-                <ScrollToSolution />
             }
             <div class="exercise-help">
                 if !solved {
                     <Hints {hint} {on_read} />
                 }
-                { rules(task, &judged, address.is_some()) }
+                { rules(task, &judged, is_custom) }
                 if has_tried && let Some(reference) = &task.solution {
                     <details>
                         <summary>{ "Show a solution" }</summary>
                         { solution(reference) }
                     </details>
                 }
-                if address.is_none() {
+                if !is_custom {
                     <SetHomework exercise={task.clone()} />
                 }
             </div>
@@ -133,12 +120,11 @@ pub(super) fn BreakIt(props: &BreakItProps) -> Html {
 }
 
 /// Saves the run when it is edited or reaches the goal. Later experiments do not replace a
-/// solution. `set_saved` gets the result for a custom task; the course's progress keeps its own.
+/// solution.
 fn save(
-    BreakItProps { task, id, answer, address }: &BreakItProps,
+    BreakItProps { task, id, on_attempt, .. }: &BreakItProps,
     before: &Place,
     Place { run, cursor }: &Place,
-    set_saved: &UseStateSetter<bool>,
 ) {
     let grade = if *cursor == run.end() && task.judge(&run.trace).is_ok_and(|it| it.is_solved()) {
         Grade::Done
@@ -149,24 +135,17 @@ fn save(
     };
 
     let link = Link { cursor: Some(*cursor), ..Link::new(run.scenario().clone()) };
-    let Some(address) = address else {
-        return progress::submit(id, Answer { value: link.code(), grade });
-    };
-
-    // Watching a submitted answer must not replace the reader's own attempt.
-    if answer.as_ref() != Some(run.scenario()) {
-        set_saved.set(attempts::save(address, &link.code()));
-    }
-    if run::read(&task.start).is_ok_and(|start| start == *run.scenario()) {
-        page::write_address(address);
-    } else {
-        page::write_address(&routes::learn::with_answer(address, run.scenario()));
+    match on_attempt {
+        Some(on_attempt) => on_attempt.emit(link),
+        None => progress::submit(id, Answer { value: link.code(), grade }),
     }
 }
 
-/// Returns the link code of the saved run.
-fn saved(id: &str, custom_task: Option<&str>) -> Option<String> {
-    custom_task.map_or_else(|| progress::submitted(id), attempts::saved)
+/// Scrolls to what follows a solved custom task, because on a phone it is below the screen.
+#[component]
+fn ScrollToNext() -> Html {
+    use_effect_with((), |()| focus::show_first(".task-next"));
+    html! {}
 }
 
 /// Renders the rules. They start open in a custom task, which has no lesson to explain them.
@@ -218,20 +197,8 @@ fn scores(task: &Break, place: Option<&Place>) -> Html {
     }
 }
 
-/// Renders a link to the learner's run, to send to the task's author.
-fn own(place: Option<&Place>, task: Option<&AttrValue>) -> Html {
-    let Some(Place { run: solved, .. }) = place else { return html! {} };
-    if let Some(task) = task {
-        let href = routes::learn::with_answer(task, solved.scenario());
-        let text = page::absolute(&routes::learn::task(href.trim_start_matches('#')));
-        return html! {
-            <>
-                <p><a class="to-run" {href} target="_blank" rel="noopener">{ "Link to your answer (send it to the task’s author)" }</a></p>
-                <div class="player-row"><CopyButton label="Copy the link" {text} /></div>
-            </>
-        };
-    }
-
+/// Renders a link to the learner's run.
+fn own(Place { run: solved, .. }: &Place) -> Html {
     let href = format!("{}{}", page::root(), run::address(solved.scenario(), solved.digest));
     html! { <p><a class="to-run" {href}>{ "Open your run in Play" }</a></p> }
 }

@@ -1,6 +1,6 @@
 //! Offers an exercise of the course as a custom task, whose answers can be graded.
 
-use coordinator_learn::{blocks::Break, task_link::TaskLink};
+use coordinator_learn::{blocks::Break, task::Task, tour::Tour};
 use yew::prelude::*;
 
 use super::block_view::broken;
@@ -18,9 +18,7 @@ pub(super) fn SetHomework(SetHomeworkProps { exercise }: &SetHomeworkProps) -> H
     let ontoggle = {
         let (code, exercise) = (code.setter(), exercise.clone());
         move |_: Event| {
-            let task = TaskLink::of_exercise(&exercise);
-            let title = heading().unwrap_or_default();
-            code.set(Some(task.and_then(|task| TaskLink { title, ..task }.new_code())));
+            code.set(Some(code_of(&exercise)));
         }
     };
 
@@ -30,10 +28,16 @@ pub(super) fn SetHomework(SetHomeworkProps { exercise }: &SetHomeworkProps) -> H
             { match &*code {
                 None => html! {},
                 Some(Ok(code)) => links(code),
-                Some(Err(error)) => broken(&error.to_string()),
+                Some(Err(error)) => broken(error),
             } }
         </details>
     }
+}
+
+fn code_of(exercise: &Break) -> Result<String, String> {
+    let task = Task::of_exercise(exercise).map_err(|error| error.to_string())?;
+    let tour = Tour::of_task(&heading().unwrap_or_default(), String::new(), task);
+    tour.new_code().map_err(|error| error.to_string())
 }
 
 fn links(code: &str) -> Html {

@@ -94,11 +94,11 @@ pub(super) fn challenges(state: &State, is_wide: bool, dispatch: &Dispatch) -> H
     lazy(Lazy::Challenges(ChallengesProps { family, state, is_wide, dispatch: dispatch.clone() }))
 }
 
-/// Renders the link to the course, if the run is that of the home page.
-pub(super) fn start_course(run: &Run) -> Html {
+/// Renders the link to the first tour, if the run is that of the home page.
+pub(super) fn start_tour(run: &Run) -> Html {
     html! {
         if run.is_home() {
-            <a class="start-course" href={routes::learn::page("tasks", "two-phase-commit")}>{ "Start the course" }</a>
+            <a class="start-tour" href={routes::learn::FIRST_TOUR}>{ "Take the five-minute tour" }</a>
         }
     }
 }

@@ -33,6 +33,8 @@ pub struct State {
     pub run: Rc<Run>,
     /// The number of runs opened before this one. Each has a browser history entry.
     pub(crate) opened: u32,
+    /// Whether the page was opened without a run in its URL.
+    pub(crate) is_first_visit: bool,
     /// The cursor: how many steps are shown.
     pub cursor: u32,
     /// The furthest cursor viewed. Intervening before it creates a branch.
@@ -104,6 +106,16 @@ impl State {
         self.furthest >= conclusion && !self.playback.hides_outcome(self.cursor >= conclusion)
     }
 
+    /// Returns whether a newcomer has yet to see the end of the first run.
+    pub(crate) fn is_quiet(&self) -> bool {
+        self.is_first_visit && self.run.is_home() && self.furthest < self.run.conclusion()
+    }
+
+    /// Returns whether the run of a link stands at its start, and has not moved since it opened.
+    pub(crate) fn awaits_play(&self) -> bool {
+        !self.is_first_visit && self.opened == 0 && self.furthest == 0 && !self.is_playing()
+    }
+
     /// Creates the state for a link's run and cursor.
     pub fn new(link: &Link) -> Self {
         let run = Run::of(&link.scenario);
@@ -123,7 +135,8 @@ impl State {
 
     /// Creates the state for a first visit, which plays a run if `playing` is set.
     pub fn first_visit(playing: bool) -> Self {
-        Self { playback: Playback::starting(playing), ..Self::at(Run::first(), 0) }
+        let playback = Playback::starting(playing);
+        Self { playback, is_first_visit: true, ..Self::at(Run::first(), 0) }
     }
 
     /// Creates the state at the start of the first run.
@@ -144,6 +157,7 @@ impl State {
             settings,
             run: Rc::new(run),
             opened: 0,
+            is_first_visit: false,
             cursor,
             furthest: cursor,
             by_hand: Rc::default(),

@@ -22,10 +22,9 @@ use crate::{
     widgets::{copy_sql::CopySql, panels::rules::show_line, window::show_picture},
 };
 
-/// Renders the next actions. The first `room` are buttons, of which the first is the primary one.
+/// Renders the next actions. The first is the primary one, and the others look like links.
 pub(super) fn actions(
     props: &ConclusionProps,
-    room: usize,
     fix: Poll<Option<&Fix>>,
     safeguard: Option<&Safeguard>,
     alternatives: Option<&Alternatives>,
@@ -66,7 +65,7 @@ pub(super) fn actions(
 
     let button = |(nth, (label, action)): (usize, (String, Action))| {
         let onclick = on_choice(props, action, fix);
-        let class = if nth == 0 { Some("primary") } else { (nth >= room).then_some("plain") };
+        let class = if nth == 0 { "primary" } else { "plain" };
         html! { <button type="button" {class} {onclick}>{ label }</button> }
     };
 

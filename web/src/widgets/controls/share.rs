@@ -1,9 +1,9 @@
-//! The Share dialog: a link, and tabs for downloads, embed code, a QR code and homework.
+//! The Share dialog: a link, and tabs for downloads, embed code, a QR code and a tour.
 
 pub(crate) mod embed;
-pub mod homework;
 pub(crate) mod qr;
 pub(crate) mod run;
+pub mod tour;
 
 use coordinator_engine::scenario::Scenario;
 use yew::prelude::*;
@@ -11,9 +11,11 @@ use yew::prelude::*;
 use super::icon::{Icon, icon};
 use crate::platform::{clipboard, dialog, focus};
 use qr::QrImage;
+use tour::TourTab;
 
 /// The styles, bundled with this code to keep them out of the first load.
 const STYLE: &str = include_str!("share/dialog.css");
+const TOUR: &str = "Tour";
 const ID: &str = "share-dialog";
 const SOURCE: &str = "the full source, with its comments";
 /// The content of a program's recording that has no source.
@@ -65,11 +67,9 @@ pub(crate) struct ShareDialogProps {
     pub(crate) downloads: Option<Html>,
     #[prop_or_default]
     pub(crate) embed: Option<Html>,
+    /// The URL fragment of the run or comparison, if it can be a scene of a tour.
     #[prop_or_default]
-    pub homework: Option<Html>,
-    /// The link to the homework, once it has a goal. It replaces `link` while that tab is selected.
-    #[prop_or_default]
-    pub(crate) homework_url: Option<String>,
+    pub(crate) scene: Option<String>,
     pub(crate) onclose: Callback<Event>,
 }
 
@@ -82,6 +82,9 @@ pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
         focus::give_first(".share-link button");
     });
 
+    let tour_url = use_state_eq(|| None::<String>);
+    let on_link = use_callback(tour_url.setter(), |url, setter| setter.set(url));
+    let tour = props.scene.clone().map(|scene| html! { <TourTab {scene} {on_link} /> });
     let qr_code = props.link.as_ref().ok().map(|link| {
         let url = link.short_url.as_ref().unwrap_or(&link.url).clone();
         html! { <QrImage {url} /> }
@@ -90,7 +93,7 @@ pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
         ("Download", props.downloads.clone()),
         ("Embed", props.embed.clone()),
         ("QR code", qr_code),
-        ("Homework", props.homework.clone()),
+        (TOUR, tour),
     ];
     let tabs: Vec<_> = tabs.into_iter().filter_map(|(name, tab)| Some((name, tab?))).collect();
 
@@ -103,12 +106,13 @@ pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
         }
     };
 
-    let is_homework = shown.is_some_and(|(name, _)| *name == "Homework");
+    // That tab shares another link than the rest of the dialog.
+    let is_tour = shown.is_some_and(|(name, _)| *name == TOUR);
     let content = html! {
         <>
-            { props.fields.clone() }
+            if !is_tour { { props.fields.clone() } }
             { match &props.link {
-                _ if is_homework => homework_link(props.homework_url.clone()),
+                _ if is_tour => tour_link((*tour_url).clone()),
                 Ok(link) => html! {
                     <div class="share-link">
                         <input type="text" aria-label="Link" readonly=true value={link.url.clone()} />
@@ -117,7 +121,7 @@ pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
                 },
                 Err(why) => html! { <p role="alert">{ *why }</p> },
             } }
-            if let Some(content) = props.revealed {
+            if !is_tour && let Some(content) = props.revealed {
                 <p>
                     { format!("The link contains {content}. ") }
                     { if props.embed.is_some() { "So do the QR code, the embed code and the HTML file." } else { "So does the QR code." } }
@@ -134,18 +138,18 @@ pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
     shell(&props.title, props.onclose.clone(), content)
 }
 
-/// Renders the link to the homework. Without one, the row keeps its size, so that the form below
+/// Renders the link to the tour. Without one, the row keeps its size, so that the form below
 /// does not move.
-fn homework_link(url: Option<String>) -> Html {
-    let label = "Copy homework link";
+fn tour_link(url: Option<String>) -> Html {
+    let label = "Copy tour link";
     html! {
         <div class="share-link">
-            <input type="text" aria-label="Homework link" readonly=true value={url.clone().unwrap_or_default()} />
+            <input type="text" aria-label="Tour link" readonly=true value={url.clone().unwrap_or_default()} />
             if let Some(text) = url {
-                <CopyButton {label} {text} about="Send this link to your students." />
+                <CopyButton {label} {text} about="The link contains the whole tour." />
             } else {
                 <button type="button" class="primary" disabled=true>{ label }</button>
-                <p class="about">{ "Set a valid goal below to get the link." }</p>
+                <p class="about">{ "Your tour has no link yet." }</p>
             }
         </div>
     }

@@ -3,10 +3,9 @@
 use std::rc::Rc;
 
 use coordinator_engine::scenario::Link;
-use coordinator_learn::{judge::expression, task_link::TaskLink};
+use coordinator_learn::{judge::expression, task::Task};
 use yew::prelude::*;
 
-use super::UNTITLED;
 use crate::{
     platform::page,
     routes::{self, embed::Embedding},
@@ -16,14 +15,16 @@ use crate::{
 
 #[derive(PartialEq, Properties)]
 pub(super) struct PreviewProps {
-    pub(super) task: TaskLink,
+    pub(super) title: String,
+    pub(super) text: String,
+    pub(super) task: Task,
     pub(super) start: Rc<Run>,
 }
 
 /// Renders the title, instructions, goal and starting run. The run is an embedded player, which
 /// saves nothing and does not reload while the user types.
 #[component]
-pub(super) fn Preview(PreviewProps { task, start }: &PreviewProps) -> Html {
+pub(super) fn Preview(PreviewProps { title, text, task, start }: &PreviewProps) -> Html {
     let height = use_frame_height().to_string();
     let embedding = Embedding::new(Link::new(start.scenario().clone()));
     let src = page::absolute(&routes::embed::url(&embedding.to_string()));
@@ -35,8 +36,8 @@ pub(super) fn Preview(PreviewProps { task, start }: &PreviewProps) -> Html {
     html! {
         <section class="task-preview" aria-label="Preview">
             <p class="about">{ "Preview" }</p>
-            <p class="task-preview-title">{ if task.title.trim().is_empty() { UNTITLED } else { task.title.as_str() } }</p>
-            <p>{ &task.text }</p>
+            <p class="task-preview-title">{ if title.trim().is_empty() { "Custom task" } else { title.as_str() } }</p>
+            <p>{ text }</p>
             <p><strong>{ "Goal: " }</strong>{ goal }</p>
             <p>{ task.block().ok().and_then(|(block, _)| block.offers()) }</p>
             // The key recreates the frame for each URL. Changing only its fragment would add a

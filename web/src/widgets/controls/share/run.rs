@@ -3,10 +3,11 @@
 use coordinator_engine::scenario::Link;
 use yew::prelude::*;
 
-use super::{ShareDialog, SharedLink, embed::EmbedRun, homework::Homework, revealed};
+use super::{ShareDialog, SharedLink, embed::EmbedRun, revealed};
 use crate::{
     hooks::use_address,
     platform::worker::WorkerHandle,
+    routes::AUTOPLAY,
     run::store::{Dispatch, State, ViewChange},
     widgets::controls::export_formats::ExportFormats,
 };
@@ -24,7 +25,7 @@ pub(crate) struct DialogProps {
 #[component]
 pub(crate) fn ShareRun(DialogProps { state, worker }: &DialogProps) -> Html {
     let dispatch = Dispatch::from(state.dispatcher());
-    let task_url = use_state_eq(|| None::<String>);
+    let autoplays = use_state_eq(|| false);
     let onclose = {
         let dispatch = dispatch.clone();
         Callback::from(move |_: Event| dispatch.dispatch(ViewChange::ShowDialog(None)))
@@ -39,20 +40,31 @@ pub(crate) fn ShareRun(DialogProps { state, worker }: &DialogProps) -> Html {
         return html! { <ShareDialog {title} {link} {revealed} {onclose} /> };
     }
 
-    // The QR code omits the view and the checksum, so that it is easier to scan.
-    let short = Link { cursor: Some(state.cursor), ..Link::new(run.scenario().clone()) };
-    let short_url = state.twin().is_none().then(|| use_address::of_link(&short.address()));
-    let about = "The link opens this run at this step, with its title and notes.";
-    let link = Ok(SharedLink { url, short_url, about });
+    let start = Link::new(run.scenario().clone());
+    let link = Ok(if *autoplays {
+        let url = use_address::of_link(&start.address()) + AUTOPLAY;
+        let about = "The link plays this run from its start, with its title and notes.";
+        SharedLink { url, short_url: None, about }
+    } else {
+        // The QR code omits the view and the checksum, so that it is easier to scan.
+        let short = Link { cursor: Some(state.cursor), ..start.clone() };
+        let short_url = state.twin().is_none().then(|| use_address::of_link(&short.address()));
+        let about = "The link opens this run at this step, with its title and notes.";
+        SharedLink { url, short_url, about }
+    });
+    let checked = *autoplays;
+    let fields = html! {
+        <label class="share-choice">
+            <input type="checkbox" {checked} onchange={move |_| autoplays.set(!checked)} />{ "Play from the start" }
+        </label>
+    };
 
     let downloads = html! {
         <ExportFormats run={run.clone()} worker={worker.clone()} dispatch={dispatch.clone()} />
     };
     let embed =
         html! { <EmbedRun run={run.clone()} view={state.view} cursor={state.cursor} {dispatch} /> };
-    let (homework_url, setter) = ((*task_url).clone(), task_url.setter());
-    let homework = html! { <Homework run={run.clone()} on_link={move |url| setter.set(url)} /> };
-    let homework = run.capabilities().can_have_goal().is_ok().then_some(homework);
+    let scene = start.address();
 
-    html! { <ShareDialog title="Share this run" {link} {revealed} {downloads} {embed} {homework} {homework_url} {onclose} /> }
+    html! { <ShareDialog title="Share this run" {link} {revealed} {fields} {downloads} {embed} {scene} {onclose} /> }
 }

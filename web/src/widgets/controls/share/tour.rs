@@ -1,14 +1,13 @@
-//! The Homework tab. Its task builder is in a chunk of its own, because it needs the code of
+//! The Tour tab. Its task builder is in a chunk of its own, because it needs the code of
 //! exercises and designs.
 
-use std::{cell::Cell, rc::Rc};
+use std::cell::Cell;
 
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use crate::{
     platform::chunks::Loader,
-    run::model::run::Run,
     widgets::{
         lazy::{LOADING, placeholder},
         task_builder::TaskBuilder,
@@ -16,11 +15,11 @@ use crate::{
 };
 
 /// The type of [`builder`].
-pub type Builder = fn(Rc<Run>, Callback<Option<String>>) -> Html;
+pub type Builder = fn(String, Callback<Option<String>>) -> Html;
 
 /// The builder before any chunk has loaded. Only a release build has chunks.
 const FIRST: Result<Builder, &str> = if cfg!(in_parts) { Err(LOADING) } else { Ok(builder) };
-const FAILED: &str = "The form for homework failed to load. Reload the page.";
+const FAILED: &str = "The form for tours failed to load. Reload the page.";
 
 thread_local! {
     static LOADER: Cell<Option<Loader<Builder>>> = const { Cell::new(None) };
@@ -31,21 +30,22 @@ pub fn register(loader: Loader<Builder>) {
     LOADER.set(Some(loader));
 }
 
-/// Renders the task builder for a run.
-pub fn builder(run: Rc<Run>, on_link: Callback<Option<String>>) -> Html {
-    html! { <TaskBuilder {run} {on_link} /> }
+/// Renders the task builder, which offers to add the run or comparison in a URL fragment.
+pub fn builder(scene: String, on_link: Callback<Option<String>>) -> Html {
+    html! { <TaskBuilder {scene} {on_link} /> }
 }
 
 #[derive(PartialEq, Properties)]
-pub(super) struct HomeworkProps {
-    pub(super) run: Rc<Run>,
-    /// Called with the task's URL whenever it changes, or with `None` while the task is incomplete.
+pub(super) struct TourTabProps {
+    /// The URL fragment of the run or comparison on the page.
+    pub(super) scene: String,
+    /// Called with the tour's URL whenever it changes, or with `None` while it has none.
     pub(super) on_link: Callback<Option<String>>,
 }
 
 /// Renders the task builder once it has loaded.
 #[component]
-pub(super) fn Homework(HomeworkProps { run, on_link }: &HomeworkProps) -> Html {
+pub(super) fn TourTab(TourTabProps { scene, on_link }: &TourTabProps) -> Html {
     let loaded = use_state(|| FIRST);
     let setter = loaded.setter();
     use_effect_with((), move |()| {
@@ -59,8 +59,8 @@ pub(super) fn Homework(HomeworkProps { run, on_link }: &HomeworkProps) -> Html {
 
     html! {
         <>
-            <p>{ "Students inject faults into this run to reach your goal, and send back a link to their answer." }</p>
-            { loaded.map_or_else(placeholder, |builder| builder(run.clone(), on_link.clone())) }
+            <p>{ "A tour is a list of runs in one link. Present it as a lecture, or give its scenes goals and set it as homework." }</p>
+            { loaded.map_or_else(placeholder, |builder| builder(scene.clone(), on_link.clone())) }
         </>
     }
 }
