@@ -109,7 +109,7 @@ fn the_search_for_an_early_election_replaces_a_running_leader_of_either_group() 
 
 /// The exact search keeps every obsolete message in flight.
 #[test]
-#[cfg_attr(playground, ignore)]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn discarding_obsolete_messages_changes_no_answer() {
     let (mut found, mut absent) = (0, 0);
     for goal in [

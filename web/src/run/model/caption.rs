@@ -116,7 +116,7 @@ fn commit_point(at: &AtCursor) -> Option<String> {
 }
 
 /// Returns the sentences of `text` that the stop `previous` does not have too, or else the
-/// description of the last step, if there is time to read it.
+/// description of the last step.
 fn news(at: &AtCursor, previous: u32, text: &str) -> String {
     let run = &at.run;
     let frame = run.timeline.previous_frame(previous)..previous;
@@ -125,11 +125,7 @@ fn news(at: &AtCursor, previous: u32, text: &str) -> String {
 
     let is_new = |sentence: &&str| sentences(&said).all(|old| old != *sentence);
     let new: Vec<_> = sentences(text).filter(is_new).collect();
-    if !new.is_empty() {
-        return new.join(" ");
-    }
-    if run.timeline.is_too_short_for(at.cursor, at.sentence()) { text } else { at.sentence() }
-        .into()
+    if new.is_empty() { at.sentence().into() } else { new.join(" ") }
 }
 
 fn sentences(text: &str) -> impl Iterator<Item = &str> {

@@ -28,6 +28,8 @@ const TRAVEL_MS: u32 = 1_100;
 const WORD_MS: u32 = 220;
 /// The least time for a frame that is not the last of its beat.
 const EARLY_MS: u32 = 1_600;
+/// The time to read the description of one step, which replaces a caption that says nothing new.
+const REPEAT_MS: u32 = 16 * WORD_MS;
 /// The maximum number of stops for messages in a beat. A crowd of unevenly timed messages would
 /// otherwise get one each.
 const MAX_STOPS: usize = 4;
@@ -47,6 +49,13 @@ impl Timeline {
         let mut frames = vec![(0, START_MS)];
         // Whether a stop since the last fault or log write has shown that retries are lost.
         let mut has_retried = false;
+        let mut said = String::new();
+        let mut time_for = |caption: String| {
+            let is_repeat = !caption.is_empty()
+                && caption.split_inclusive(". ").all(|it| said.contains(it.trim_end()));
+            said = caption;
+            reading_ms(&said).max(if is_repeat { REPEAT_MS } else { 0 })
+        };
         for (place, beat) in beats.iter().enumerate() {
             let mut previous = frames.last().map_or(0, |(cursor, _)| *cursor);
             let mut stops = stops_in_flight(trace, beat, previous);
@@ -57,7 +66,7 @@ impl Timeline {
             let last = last.unwrap_or(beat.last_step);
 
             for cursor in stops {
-                let reading = reading_ms(&beat.description_of(trace, previous..cursor));
+                let reading = time_for(beat.description_of(trace, previous..cursor));
                 frames.push((cursor, reading.max(EARLY_MS)));
                 previous = cursor;
             }
@@ -75,7 +84,7 @@ impl Timeline {
                 has_retried = true;
             }
 
-            let reading = reading_ms(&beat.description_of(trace, previous..last))
+            let reading = time_for(beat.description_of(trace, previous..last))
                 + beat.consequence().map_or(0, reading_ms);
             frames.push((last, TRAVEL_MS + reading.max(TRAVEL_MS)));
         }
@@ -121,11 +130,6 @@ impl Timeline {
     /// Returns whether playback stops at `cursor`.
     pub(crate) fn is_stop(&self, cursor: u32) -> bool {
         self.step_ms(cursor, 100) > 0
-    }
-
-    /// Returns whether a cursor is a stop that playback leaves before a text has been read.
-    pub(crate) fn is_too_short_for(&self, cursor: u32, text: &str) -> bool {
-        self.is_stop(cursor) && self.step_ms(cursor, 100) < reading_ms(text)
     }
 
     /// Returns the last stop of a beat, or the next stop if the beat has none.
