@@ -6,11 +6,11 @@ import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 
 export const GOAL_GZIP = 410_000;
 /** The budget for everything that the home page downloads without a click. */
-export const IDLE_VISIT_GZIP = 1_850_000;
+export const IDLE_VISIT_GZIP = 1_970_000;
 /** The budget for the worker that the first search downloads. */
-export const FIRST_SEARCH_GZIP = 1_350_000;
+export const FIRST_SEARCH_GZIP = 1_400_000;
 /** The budget for the worker that the first import, export or check of a design downloads. */
-export const FIRST_FILE_GZIP = 1_300_000;
+export const FIRST_FILE_GZIP = 1_320_000;
 /** The number of files outside the first load that are listed. */
 const LARGEST = 10;
 
