@@ -21,7 +21,7 @@ suite('replicated groups', (test) => {
         await endsAs(page, 'Committed');
 
         await seek(page, 60);
-        await choose(page, process(page, 'Cb'), /^Crash/);
+        await choose(page, process(page, 'Cb'), 'Crash here');
         await stage(page).getByText('No majority', { exact: true }).waitFor();
         await toEnd(page);
         await endsAs(page, 'Blocked');
@@ -39,7 +39,7 @@ suite('replicated groups', (test) => {
           await useFont(page, font);
           const [picture, label] = [await stage(page).boundingBox(), await copy.boundingBox()];
           assert.ok(label.y + label.height <= picture.y + picture.height, font);
-          assert.deepEqual(await stage(page).locator('.group-name, .group-state').evaluateAll(clipped), [], font);
+          assert.deepEqual(await clipped(stage(page).locator('.group-name, .group-state')), [], font);
         }
       },
       { ...STILL, ...options },

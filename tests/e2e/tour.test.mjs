@@ -51,7 +51,9 @@ suite('the first tour', (test) => {
         );
         assert.match(told, /12 messages.*blocked.*cannot tell.*18 messages.*Cut the network.*new leader.*refunded/s);
         assert.equal(await ways(page).getByRole('link').count(), 3);
-        for (const href of await ways(page).getByRole('link').evaluateAll((all) => all.map((it) => it.href))) {
+        for (const href of await ways(page)
+          .getByRole('link')
+          .evaluateAll((all) => all.map((it) => it.href))) {
           assert.equal((await fetch(href)).status, 200, href);
         }
         await assertAccessible(page);
@@ -189,7 +191,8 @@ suite('Play starts quietly', (test) => {
       const parts = [challenges(page), page.locator('.stage-counters small').first()];
       for (const part of parts) assert.equal(await part.isVisible(), false);
 
-      const places = () => Promise.all(['.stage', '.cost-row', '.start-tour'].map((it) => page.locator(it).boundingBox()));
+      const places = () =>
+        Promise.all(['.stage', '.cost-row', '.start-tour'].map((it) => page.locator(it).boundingBox()));
       const before = await places();
       await slider(page).press('End');
       for (const part of parts) await part.waitFor();
@@ -200,24 +203,28 @@ suite('Play starts quietly', (test) => {
     { ...STILL, ...LAPTOP },
   );
 
-  test('a link waits without a challenge, and one that plays from the start is paused after a reload', async ({
-    page,
-    open,
-  }) => {
-    await open('#/play/2pc-lost-vote');
-    await page.locator('.awaits-play .challenges').waitFor({ state: 'attached' });
-    assert.equal(await challenges(page).isVisible(), false);
+  test(
+    'a link waits without a challenge, and one that plays from the start is paused after a reload',
+    async ({ page, open }) => {
+      await open('#/play/2pc-lost-vote');
+      await page.locator('.awaits-play .challenges').waitFor({ state: 'attached' });
+      assert.equal(await challenges(page).isVisible(), false);
 
-    const dialog = await openShare(page);
-    await dialog.getByLabel('Play from the start').check();
-    const field = dialog.getByRole('textbox', { name: 'Link', exact: true });
-    await eventually(async () => assert.match(await field.inputValue(), /#\/play\/2pc-lost-vote\?autoplay$/));
-    const address = await field.inputValue();
-    await page.goto('about:blank');
-    await page.goto(address);
-    await eventually(async () => assert.ok((await step(page)) > 0));
-    await page.reload();
-    await button(page, 'Play').waitFor();
-    assert.doesNotMatch(page.url(), /autoplay/);
-  }, MOTION);
+      const dialog = await openShare(page);
+      await dialog.getByLabel('Play from the start').check();
+      const field = dialog.getByRole('textbox', { name: 'Link', exact: true });
+      await eventually(async () => assert.match(await field.inputValue(), /#\/play\/2pc-lost-vote\?autoplay$/));
+      const address = await field.inputValue();
+      await page.goto('about:blank');
+      await page.goto(address);
+      await eventually(async () => {
+        await page.clock.runFor(1000);
+        assert.ok((await step(page)) > 0);
+      });
+      await page.reload();
+      await button(page, 'Play').waitFor();
+      assert.doesNotMatch(page.url(), /autoplay/);
+    },
+    MOTION,
+  );
 });

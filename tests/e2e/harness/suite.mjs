@@ -64,7 +64,7 @@ async function runOne({ folder, server, paths, browser, run, options }) {
     /** Opens the page at a fragment and waits until it has drawn itself. */
     const open = async (fragment = '') => {
       await page.goto(server.url + fragment);
-      await page.locator('h1:not(.loading h1, .first-visit h1)').first().waitFor();
+      await page.locator('h1:not(.loading h1, .first-visit h1):visible').first().waitFor();
       // A page of Learn has its heading, and forms that take an answer, before the application has loaded.
       if (options?.javaScriptEnabled !== false) await page.locator('html:is([data-mounts=learn], [data-mounts=tour]):not([data-live])').waitFor({ state: 'detached' });
     };

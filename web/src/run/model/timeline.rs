@@ -51,8 +51,7 @@ impl Timeline {
         let mut has_retried = false;
         let mut said = String::new();
         let mut time_for = |caption: String| {
-            let is_repeat = !caption.is_empty()
-                && caption.split_inclusive(". ").all(|it| said.contains(it.trim_end()));
+            let is_repeat = caption.split_inclusive(". ").all(|it| said.contains(it.trim_end()));
             said = caption;
             reading_ms(&said).max(if is_repeat { REPEAT_MS } else { 0 })
         };
