@@ -119,6 +119,7 @@ fn a_misspelt_or_misplaced_command_flag_or_value_gets_a_suggestion() {
 }
 
 #[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn an_oversized_file_is_refused_with_the_size_limit_of_its_format() {
     let padding = "# padding\n".repeat(300_000);
     for (text, limit) in [(&*design(), "16384 bytes"), (SAGA, "2 MiB")] {

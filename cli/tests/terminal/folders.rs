@@ -69,6 +69,7 @@ fn a_yaml_file_with_an_unrelated_compensation_key_is_not_taken_for_a_saga() {
 }
 
 #[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn a_file_is_listed_as_skipped_if_its_name_or_any_part_of_its_text_suggests_an_input() {
     let misspelt = "steps:\n  Reserve:\n    compensate: Release\n";
     let large = format!(r#"{{ "Padding": "{}", "Machine": {MACHINE} }}"#, "x".repeat(3 << 20));

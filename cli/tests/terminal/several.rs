@@ -69,6 +69,7 @@ fn check_with_only_sagas_or_only_designs_prints_the_report_of_saga_or_design_che
 }
 
 #[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn a_folder_check_finds_designs_sagas_lab_files_and_scenarios() {
     let project = Project::new(&[
         ("broken.design", &design()),

@@ -145,6 +145,7 @@ fn unsettled_script() -> String {
 
 /// The rows of `program check` need Python, and are in `program/timing.rs`.
 #[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn strict_mode_fails_exactly_on_a_warning_or_a_sagas_caveat() {
     let table = [
         ("check", "2pc --participants 1", SOUND),

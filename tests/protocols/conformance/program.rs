@@ -88,7 +88,7 @@ const MEMORY: [(&str, &str); 9] = [
 ];
 
 #[test]
-#[cfg_attr(playground, ignore)]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn a_lab_program_with_the_same_variables_as_built_in_2pc_has_the_same_number_of_states() {
     let own = program(&changed(source("2pc"), &MEMORY));
     let none = Budget::default();

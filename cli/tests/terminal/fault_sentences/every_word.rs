@@ -12,6 +12,7 @@ const ACCEPTED: &str = include_str!("accepted.txt");
 const SEED: usize = 117;
 
 #[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn a_sentence_with_a_nonsense_word_anywhere_is_refused() {
     let mut state = SEED;
     let mut letter = |letters: &str| {

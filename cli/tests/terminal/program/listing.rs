@@ -50,6 +50,7 @@ fn a_passing_grade_prints_a_summary_of_its_bounds_and_leaves_the_details_to_json
 }
 
 #[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn the_grader_distinguishes_a_harmless_deviation_from_the_specification_from_a_real_bug() {
     let departs = |name, edit| {
         let report = solution(name, 2, &[edit]).run("check --task 2 --json").exits(1).json();

@@ -117,14 +117,14 @@ fn assert_only_the_answer_passes(task: u8) {
     assert_eq!(report["task"]["warning"], Value::Null, "task {task}");
 }
 
-/// The tasks that `cargo xtask test --ci` checks.
-const GATE: [u8; 2] = [2, 4];
+/// The tasks that are checked first, in a test of their own.
+const SAMPLE: [u8; 2] = [2, 4];
 
-mod gate {
+mod sample {
     #[test]
     #[ignore = "long: `cargo xtask test --all` runs it"]
     fn the_rust_starter_fails_and_the_model_answer_passes_in_tasks_2_and_4() {
-        super::GATE.into_iter().for_each(super::assert_only_the_answer_passes);
+        super::SAMPLE.into_iter().for_each(super::assert_only_the_answer_passes);
     }
 }
 
@@ -140,9 +140,9 @@ fn the_rust_starter_fails_and_the_model_answer_passes_in_the_other_saga_and_stor
     other_tasks(false).for_each(assert_only_the_answer_passes);
 }
 
-/// Divides the tasks outside the gate between two tests, which run in parallel.
+/// Divides the other tasks between two tests, which run in parallel.
 fn other_tasks(is_commit: bool) -> impl Iterator<Item = u8> {
-    let tasks = Task::all().iter().filter(|task| !GATE.contains(&task.number));
+    let tasks = Task::all().iter().filter(|task| !SAMPLE.contains(&task.number));
     let tasks = tasks.filter(move |task| (task.judge.as_deref() == Some("commit")) == is_commit);
     tasks.map(|task| task.number)
 }

@@ -49,6 +49,7 @@ fn layouts(definition: &Value) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn every_layout_gets_the_same_fixes() {
     let mut edited = 0;
     for (name, source) in samples() {

@@ -91,6 +91,7 @@ fn the_stored_results_of_the_fault_matrix_are_current_and_match_the_literature()
 }
 
 #[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn fault_matrix_cells_with_few_states_match_the_stored_results() {
     let reports = confirmed(Limits { states: 10_000, ..Limits::default() });
     assert!(reports.len() > cells().count() / 2, "{} cells", reports.len());

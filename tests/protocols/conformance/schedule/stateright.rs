@@ -124,7 +124,7 @@ fn stateright_agrees_with_the_search_on_ordered_timeouts_after_a_second_crash_or
 }
 
 #[test]
-#[cfg_attr(playground, ignore)]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn stateright_agrees_with_the_search_on_transient_goals() {
     let limits = Limits { states: MOST, ..Limits::default() };
     let (mut all, mut found) = (0, 0);

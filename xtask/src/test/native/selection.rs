@@ -24,13 +24,10 @@ pub(super) const REGRESSION: &List = &[
         &[
             "kits::answers::",
             "kits::collections::",
-            "kits::full_check::",
             "finds_the_bugs_of_commit_protocols",
             "correct_stores_pass_the_full_check",
             "kits::released::",
             "kits::replies::",
-            "program::rust::gate::",
-            "templates_and_reference_programs_pass",
             "a_livelock_fails",
             "an_effect_that_the_specification_forbids_fails",
             "cheating_solutions",
