@@ -111,7 +111,7 @@ impl State {
         self.is_first_visit && self.run.is_home() && self.furthest < self.run.conclusion()
     }
 
-    /// Returns whether the run of a link stands at its start, and has not moved since it opened.
+    /// Returns whether the run was opened from a link and has not been played yet.
     pub(crate) fn awaits_play(&self) -> bool {
         !self.is_first_visit && self.opened == 0 && self.furthest == 0 && !self.is_playing()
     }

@@ -23,7 +23,7 @@ use crate::{
 pub struct Replica {
     /// The newest term that the replica knows of.
     term: u8,
-    /// The replica that leads that term, or stands in it, as far as this one knows.
+    /// The leader or candidate of that term, as far as this replica knows.
     pub(super) leader: ProcessId,
     log: Log,
     state: State,
