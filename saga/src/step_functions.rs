@@ -4,6 +4,24 @@
 //! values that it reads and sets. For each reading, `roles` and `waits` then infer what its tasks
 //! do, `lower` translates it into the workflow model, and `caveats` judges the reads that are not
 //! established.
+//!
+//! These are errors in a definition: a missing required field, a value of the wrong type or outside
+//! its range or enumeration, a stand-in such as `TODO` for a resource or a function, a field of the
+//! other query language or of another type of state, an unknown operator or intrinsic function, a
+//! `.$` key without a path, a misspelt `States.` error, `.sync` on an `aws-sdk:` resource, a
+//! callback that does not send its task token, and an `Output` that reads a variable which only its
+//! own state assigns. An Express workflow cannot wait for a job or a token, or have a distributed
+//! Map.
+//!
+//! A task such as `CompensateDebit` is taken to undo the only earlier debit. A compensation also
+//! undoes its step's confirmation, unless that has captured money. An unknown word
+//! (`CanCancelHotel`), two words for undoing or another action (`BillCancellation`) leads to a
+//! question, unless only a failure of the rollback reaches the task.
+//!
+//! In JSONPath, the catcher that a fix adds stores the error where the other catchers of that
+//! rollback do, or else at `$.error`. It discards the error if the input may not be an object, or
+//! if `$.error` has another use. If a failure ends in a Pass or Succeed state with a result, the
+//! fix compensates and then continues to that state.
 
 mod caveats;
 mod choices;

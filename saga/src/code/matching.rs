@@ -3,6 +3,54 @@
 //!
 //! This is the only reader of a recording's `values`. It removes them, so none can reach a model or
 //! a link.
+//!
+//! # Matching
+//!
+//! An *amount* is a value whose name ends in `amount`, `cents`, `count`, `currency`, `price`,
+//! `qty`, `quantity` or `total`. An *id* is any other string or number, also inside a longer text.
+//! A *key* is a UUID that the function makes, or a value that is named after a request: `key`,
+//! `idempotency_key`, `order`, `request`, `saga`, `transaction`, `booking`, `reservation`,
+//! `payment`, `transfer` or `trip`, also with `_id` or in camel case. So is a sample such as
+//! `"order-1"`.
+//!
+//! - A compensation undoes the request with which it shares a value more directly than with the
+//!   others. Of equal requests, it undoes one.
+//! - If it serves several steps, and has no arguments or only ones that all requests share, it
+//!   undoes all of their requests.
+//! - If it gets an empty value in place of its step's result, it undoes nothing: `lost-input`.
+//! - The check is inconclusive if a compensation or a lookup fits several different requests, or
+//!   has another id than its step, such as `try-2` for `try-1` or `key` for `key/1`.
+//! - It is also inconclusive if a compensation gets an empty argument in every run and not its
+//!   step's result, or gets another amount than its request without the intention `other-amount`.
+//!
+//! An empty argument is allowed if it is an amount, or if the step's own argument is empty too. An
+//! empty keyword argument or JavaScript option is only a caution if the compensation also gets an
+//! id of the step, unless its name suggests an id, a key or the step.
+//!
+//! Arguments of a step and its compensation may differ without the caution `other-value` if their
+//! English name or text shows a reason, a status, an action, an amount, a Boolean or a key of one
+//! call, such as `undo-7` for `7`.
+//!
+//! The Python kit compares the objects of `django` and `sqlalchemy` by their loaded fields. An id
+//! is sought only in the first 1,000 characters of a text and, in JavaScript, in six levels of a
+//! value.
+//!
+//! # Counting effects
+//!
+//! The runs without failures show how many requests of each step the saga wants.
+//!
+//! - A retry with a new key, or with the next carrier, is `applied-twice`, even if the step is
+//!   optional or a handover follows. If the function hands over before its later items, the check
+//!   is inconclusive.
+//! - Reusing a step that has succeeded, after another call has failed, is a caution if the new
+//!   request differs only in words, because a second booking with another carrier looks the same.
+//!   Any other further request in a handler, after the first has succeeded, is inconclusive.
+//! - A further request that only follows a result other than the first, such as `"pending"`, is
+//!   inconclusive, unless that result is declared as a refusal.
+//! - Skipping a failed item is `ignored-failure`. So is repeating the request of an idempotent step
+//!   after undoing it, because the service remembers the key and applies nothing.
+//! - Repeating the request of any other step after a timeout and an undo is inconclusive, because
+//!   the service cannot tell it from the late first attempt.
 
 mod comparison;
 mod doubts;

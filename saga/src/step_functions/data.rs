@@ -7,6 +7,19 @@
 //!
 //! A read that certainly fails becomes part of the workflow, so the search decides whether it does
 //! harm. Any other read that is not known to succeed becomes a caveat or an assumed field.
+//!
+//! A Choice remembers the result of a presence test or a comparison of paths that a later Choice
+//! repeats. The inputs of a state beyond the first 64 are merged, which can give a false defect. Of
+//! an expression, the evaluator computes references, array and object literals, `$merge`, and tests
+//! for presence and equality, and otherwise infers the type. If a `ResultPath` writes a field
+//! before any state reads it, the input is assumed not to have that field.
+//!
+//! The caveat `possibly-missing` also covers an undocumented field of the context, a task token
+//! outside a callback, a field that the rollback expects in a reply although another state writes
+//! it, and an input field with a name that a `ResultPath`, `ResultSelector` or Pass state writes,
+//! unless it is read before any effect. A reason, a status, an action, an amount, a Boolean or a
+//! key of one call may differ without the caveat `other-value`, if its English name or text shows
+//! that, and the ends of a transfer may be reversed.
 
 mod conditions;
 mod evaluator;

@@ -38,8 +38,12 @@ const CONTENTS: &str = "docs/README.md";
 pub(crate) const ARCHIVE: &str = "coordinator-source.tar.gz";
 /// The published names of removed pages, to which users may have links, each with the file that
 /// replaces it.
-const FORMER_PAGES: [(&str, &str); 2] =
-    [("saga-paste.html", "docs/saga-code.md"), ("upgrading.html", "CHANGELOG.md")];
+const FORMER_PAGES: [(&str, &str); 4] = [
+    ("kit-state.html", "docs/programs.md"),
+    ("maelstrom.html", "docs/programs.md"),
+    ("saga-paste.html", "docs/saga-code.md"),
+    ("upgrading.html", "CHANGELOG.md"),
+];
 
 /// The parsed manual, with its links rewritten for the site.
 #[derive(Debug, Default)]

@@ -1,4 +1,13 @@
 //! The earlier versions of a document, newest first. Only snapshots rotate.
+//!
+//! - A replaced text is kept until the user deletes it. A template, a file, a link's copy, an
+//!   import, another tab, a paste, a fix or the deletion of most of the text makes one.
+//! - The last passing solution is kept until the task or stage passes again, and then becomes a
+//!   snapshot.
+//! - A snapshot is made when an edit deletes more than a few lines, and the last ten are kept.
+//!
+//! A text is listed once, and an unedited template, starter or design pattern is not listed. The
+//! stages share one list with the user's own protocol in the Lab's language.
 
 use std::collections::{BTreeMap, BTreeSet};
 

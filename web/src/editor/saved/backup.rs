@@ -1,6 +1,15 @@
 //! The file that holds all of a user's work, and its merge into the work of another browser.
 //!
 //! The file is the progress record, with every other key that holds work in the field `work`.
+//!
+//! An export includes text that the Lab has failed to save. A program or design that is over the
+//! size limit is exported as an earlier version, and so is the unreadable data that kept a text
+//! from being saved.
+//!
+//! An import keeps both sides' drafts of a tour and answers to a task. It leaves out recent runs
+//! that do not fit in their list, and unknown or unreadable data. It refuses a file that would give
+//! a document more than 2,000 earlier versions, or the browser solutions to more than 20 stages
+//! that are not in the course.
 
 mod standing;
 mod undo;

@@ -2,6 +2,10 @@
 //!
 //! Such a document stays in the list, because its earlier versions may hold imported code. The other
 //! programs need no entry: they never start by themselves, and never share a worker.
+//!
+//! An imported saga in code waits for *Run and check it*, as does each of its earlier versions. An
+//! imported solution, or its copy from *Start from my solution*, is the baseline of a later task
+//! only once the user has run it.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,12 @@
 //! The rule by which an import chooses which of a document's two texts opens.
+//!
+//! The first rule that applies decides, and the other text becomes an earlier version:
+//!
+//! 1. The user's work beats a starter, a template or an example, even one whose white space has
+//!    changed.
+//! 2. A passing solution beats an edit of one, which beats a text that has never passed.
+//! 3. The later edit wins. If either time is unknown, or the starter cannot be downloaded, the open
+//!    text stays.
 
 use std::cell::RefCell;
 
