@@ -1,4 +1,4 @@
-//! The Coordinator web application, built on `coordinator-core`.
+//! The Coordinator web application, built with Yew on the simulator of `coordinator-engine`.
 //!
 //! Data flows one way: a [`run::store::Action`] produces a new [`run::store::State`], from which
 //! the page is rendered.
