@@ -179,12 +179,19 @@ impl Sentence<'_> {
                     event.new_decision().is_some()
                         && event.process().is_some_and(|id| leaders.contains(id))
                 };
-                let is_open = !trace.setup.script.transactions.is_empty()
-                    || !trace.events_until(steps.start).iter().any(decides);
-                let leads = !clause.who.intersection(leaders).is_empty() && is_open;
-                let titles =
-                    clause.actions.iter().map(|action| Title::of(*action, leads, has_steps));
-                let title = titles.min().expect("a clause has an action");
+                let is_open = || {
+                    !trace.setup.script.transactions.is_empty()
+                        || !trace.events_until(steps.start).iter().any(decides)
+                };
+                let title_as = |leads| {
+                    let titles =
+                        clause.actions.iter().map(|action| Title::of(*action, leads, has_steps));
+                    titles.min().expect("a clause has an action")
+                };
+                // An endless run has too many beats to read all earlier events for each.
+                let may_lead = !clause.who.intersection(leaders).is_empty()
+                    && title_as(true) != title_as(false);
+                let title = title_as(may_lead && is_open());
                 let subject = Subject { trace, steps, who: clause.who };
                 if title == Title::Vote && subject.gives_up() { Title::Timeout } else { title }
             }
