@@ -21,6 +21,7 @@ impl Default for Limits {
 
 /// Identifies which of the [`Limits`] ended a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Limit {
     /// The search reached [`Limits::states`].
     States,

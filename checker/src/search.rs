@@ -14,21 +14,25 @@ const PLACED: u32 = 16;
 
 /// The state of a search: unfinished, or its result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum SearchOutcome {
     /// The frontier is not empty. Call [`Search::advance`] to continue.
     Unfinished,
     /// Every reachable state was visited, and every invariant holds in each.
     Holds,
-    /// The named invariant is violated in the last state found, number [`Search::found`]` - 1`. No
-    /// state at a smaller depth violates an invariant.
-    Violated(&'static str),
     /// The search reached a limit. States deeper than [`Progress::complete_depth`] may not have
     /// been checked.
     Stopped(Limit),
+    /// The named invariant is violated in the last state found, number [`Search::found`]` - 1`. No
+    /// state at a smaller depth violates an invariant.
+    // A skipped variant must be the last, or compact formats would number the others wrongly.
+    #[cfg_attr(feature = "serde", serde(skip))]
+    Violated(#[cfg_attr(feature = "serde", serde(skip))] &'static str),
 }
 
 /// Search statistics. Depth is measured in states, so an initial state has depth 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Progress {
     /// The current outcome of the search.
     pub outcome: SearchOutcome,
@@ -252,6 +256,12 @@ impl<M: Model> Search<M> {
     /// Returns the model, including the caches filled by the search.
     pub const fn model(&self) -> &M {
         &self.model
+    }
+
+    /// Returns the model for a change that hides some transitions from [`Search::follow`]. The
+    /// change must be undone before any other method is called.
+    pub const fn model_mut(&mut self) -> &mut M {
+        &mut self.model
     }
 
     /// Adds the successors of the next state to the candidates.

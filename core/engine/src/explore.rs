@@ -59,7 +59,7 @@ pub use directed::Directed;
 pub use early_timeouts::EarlyTimeouts;
 pub use exploration::{Exploration, QueryLimit, QueryResult, explore};
 pub use finishing_size::FinishingSize;
-pub use full_check::{FinishedSearch, PlannedSearch};
+pub use full_check::{FinishedSearch, PlannedSearch, RunningSearch, SearchSummary};
 pub use goal::{Condition, Goal, Target};
 pub use level_matrix::LevelCell;
 pub use monotonic::Claim;

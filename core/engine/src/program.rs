@@ -34,7 +34,7 @@ use miniz_oxide::{deflate::compress_to_vec, inflate::decompress_to_vec_with_limi
 pub use coordinator_lab::Reached;
 pub(crate) use design::{ANY_DESIGN, DESIGN, MAX_DESIGN_STEPS, Schedule, Scheduled, Turn};
 pub use kind::RunKind;
-pub(crate) use lab_source::{LabSource, decision_of, reached, vote_of};
+pub(crate) use lab_source::{LabSource, decision_of, each_reached, reached, vote_of};
 use lab_source::{lab_processes, role_of};
 pub use script::StoredWorkload;
 pub use setup::{AttemptHorizons, SetupExt};

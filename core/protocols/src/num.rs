@@ -11,6 +11,7 @@
 /// # Panics
 ///
 /// If the number does not fit, which means that its bound was violated.
+#[inline]
 #[track_caller]
 pub fn bounded<T>(number: impl TryInto<T>) -> T {
     let Ok(number) = number.try_into() else { beyond() };

@@ -31,8 +31,7 @@ use crate::{
 pub use failure::{Failure, Source, is_run, judged_mistakes};
 pub use plan::SHARD_SCRIPTS;
 use plan::{BRIEF, Effort, Row, Size};
-use search::RunningSearch;
-pub use search::{FinishedSearch, PlannedSearch};
+pub use search::{FinishedSearch, PlannedSearch, RunningSearch, SearchSummary};
 
 /// A full check in progress.
 pub struct FullCheck {

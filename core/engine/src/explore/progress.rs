@@ -2,6 +2,8 @@
 
 use coordinator_checker::{Progress, SearchOutcome};
 
+use crate::program::Reached;
+
 /// The statistics before any search has run.
 pub(super) const NO_PROGRESS: Progress = Progress {
     outcome: SearchOutcome::Holds,
@@ -25,5 +27,12 @@ pub(super) fn together(before: &Progress, after: Progress) -> Progress {
         depth: before.depth.max(after.depth),
         frontier: after.frontier,
         bytes: before.bytes.max(after.bytes),
+    }
+}
+
+/// Adds the coverage of a search. Most turns reach no new code, which one pass shows.
+pub(super) fn add_reached(all: &mut Reached, more: &Reached) {
+    if !more.is_subset(all) {
+        all.extend(more);
     }
 }

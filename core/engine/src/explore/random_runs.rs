@@ -17,6 +17,7 @@ use coordinator_protocols::num::bounded;
 
 use super::{
     Budget, Query, QueryError, QueryLimit, QueryResult, ScheduleStep, Target, Witness,
+    progress::add_reached,
     schedules::{MAX_COPIES, Packed, Recipe, Schedules},
     votes::{EveryVote, sampled_votes, voted_queries},
 };
@@ -124,7 +125,7 @@ impl RandomRuns {
             let (mut model, mut archive) =
                 self.model.take().unwrap_or_else(|| (self.new_model(&query), Archive::new()));
             let result = self.play(&query, &mut model, &mut archive);
-            self.reached.extend(model.0.reached());
+            add_reached(&mut self.reached, model.0.reached());
 
             if query.has_missing_reply() {
                 return QueryResult::Limit(QueryLimit::NoReply);

@@ -50,9 +50,6 @@ pub(super) enum Future {
 
 /// The table of one process.
 struct Table {
-    /// Numbers the states of the process, which are ids of [`Tables::processes`]. State 0 is the
-    /// initial one.
-    states: Interner<u32>,
     /// The minimised table for each [`Future`].
     automata: [Automaton; 2],
 }
@@ -61,7 +58,8 @@ struct Table {
 /// one.
 #[derive(Clone)]
 pub(super) struct Automaton {
-    /// The class of each state of the [`Table`].
+    /// The class of each state, by its id in [`Tables::processes`]. Those of other processes have
+    /// `u32::MAX`.
     class_of: Vec<u32>,
     pub(super) classes: Vec<Class>,
     live: LiveMessages,
@@ -111,16 +109,17 @@ impl Tables {
     }
 
     fn class(&self, id: ProcessId, node: u32, future: Future) -> u32 {
-        let state = self.by_process[id.index()].states.find(&node);
-        self.automaton(id, future).class_of[state.expect("a table is complete") as usize]
+        self.automaton(id, future).class_of[node as usize]
     }
 
     /// Returns the state that represents all states equivalent to `node`.
+    #[inline]
     pub(super) fn representative(&self, id: ProcessId, node: u32, future: Future) -> u32 {
         self.automaton(id, future).classes[self.class(id, node, future) as usize].node
     }
 
     /// Returns whether a process ignores a message in the state `node` and in every later state.
+    #[inline]
     pub(super) fn is_dead(&self, id: ProcessId, node: u32, future: Future, envelope: u32) -> bool {
         let live = self.automaton(id, future).live.of(self.class(id, node, future));
         // A message without an index was only created by renaming, and is never sent.

@@ -15,9 +15,11 @@
 
 mod broadcasts;
 mod calm;
+mod conditions;
 mod copies;
 mod cuts;
 mod environment;
+mod faults;
 mod interner;
 mod node_transitions;
 mod obligations;
@@ -36,7 +38,7 @@ mod timing;
 mod turns;
 mod undeliverable;
 
-use alloc::{boxed::Box, vec::Vec};
+use alloc::vec::Vec;
 use core::{convert::Infallible, fmt};
 
 use coordinator_protocols::protocol::{ProcessId, ProcessSet, Runnable, Setup, Work};
@@ -53,10 +55,11 @@ use crate::{
     registry::Visit,
     scenario::{Invalid, Scenario, WorkOutcomes},
 };
+use conditions::{Conditions, EnvironmentStep};
 pub(super) use copies::Copies;
 pub(crate) use copies::MAX_COPIES;
 pub use cuts::MAX_SPLIT_MACHINES;
-use environment::{EnvironmentState, EnvironmentStep, EnvironmentTable};
+use environment::{BudgetFacts, EnvironmentTable};
 pub(super) use interner::{Interner, Memo};
 use node_transitions::{Change, NodeTransitions};
 pub(super) use obligations::Obligations;
@@ -93,8 +96,8 @@ pub const MAX_PROCESSES: usize = Packed::<INEXACT>::PROCESSES;
 pub(super) const MAX_RECORDS: usize = 128;
 
 /// An unpacked state, wide enough for the largest supported run. The search stores states in
-/// [packed](Packed) form. A rule that may not apply borrows its row, because a browser copies one
-/// by calling out of WebAssembly.
+/// [packed](Packed) form. Rules borrow their rows, and copy one for each successor only, because a
+/// browser copies it by calling out of WebAssembly.
 type Row = [u32; SERVED + 1];
 
 /// The choices from which a model is built, apart from the query.
@@ -157,10 +160,15 @@ pub(super) struct Schedules {
     pub(super) offer: Offer,
     /// Whether some schedules of replicated groups are [left out](turns).
     pub(super) takes_turns: bool,
+    /// Whether the processes are replicas.
+    pub(super) is_replicated: bool,
     /// Faults that are left out, each with the state of its process.
     left_out: Vec<(ScheduleStep, u32)>,
-    /// A buffer for the successors of a state, which avoids allocations for each one.
-    successors: Vec<(ScheduleStep, Row)>,
+    /// Whether the current state has had the one successor that [`Offer::First`] asks for.
+    has_first: bool,
+    /// Buffers for the messages in flight in a state, and in one of its successors.
+    flights: Vec<u32>,
+    next_flights: Vec<u32>,
 }
 
 /// A step chosen by the adversary.
@@ -245,12 +253,13 @@ impl Schedules {
             recipe: recipe.clone(),
             networks: interner::ListInterner::new(),
             deliveries: Memo::new(),
-            environments: EnvironmentTable::new(timer_rule),
+            environments: EnvironmentTable::new(&setup, query, timer_rule),
             timer_rule,
             machines: setup.ids().map(|id| setup.on_host_of(id)).collect(),
             cuts: cuts::possible(&setup, &query.budget),
             offer: Offer::All,
             takes_turns: setup.is_replicated(),
+            is_replicated: setup.is_replicated(),
             covered: target.covered(&target.monitor(&query.scenario, &setup)),
             copies: Copies::capped(if timer_rule == timing::TimerRule::Due {
                 MAX_COPIES
@@ -258,7 +267,9 @@ impl Schedules {
                 1
             }),
             left_out: Vec::new(),
-            successors: Vec::new(),
+            has_first: false,
+            flights: Vec::new(),
+            next_flights: Vec::new(),
             query: query.clone(),
             target,
             setup,
@@ -271,29 +282,36 @@ impl Schedules {
     /// Builds the initial state, in which the transaction has just begun.
     fn begin(&mut self) {
         let (nodes, events) = self.transitions.begin(&self.setup);
-        self.initial[NETWORK] = self.networks.number(Box::default());
-        let start = EnvironmentState::new(
-            self.target.monitor(&self.query.scenario, &self.setup),
-            self.query.budget,
-        );
-        self.initial[REST] = self.environments.begin(&self.setup, start, &events);
-        self.initial[FIRST..FIRST + nodes.len()].copy_from_slice(&nodes);
+        let monitor = self.target.monitor(&self.query.scenario, &self.setup);
+        let mut state: Row = [0; _];
+        state[NETWORK] = interner::ListInterner::EMPTY;
+        state[REST] = self.environments.begin(monitor, &events);
+        state[FIRST..FIRST + nodes.len()].copy_from_slice(&nodes);
 
-        let settled = self.settled(self.initial);
-        let marked = self.with_overdue_timers(settled);
-        self.initial = self.reduced(marked);
+        self.settle(&mut state);
+        self.mark_overdue_timers(&mut state);
+        self.reduce(&mut state);
+        self.initial = state;
     }
 
     fn node(&self, state: &Row, id: ProcessId) -> &NodeView {
         self.transitions.node(node(state, id))
     }
 
-    fn is_up(&self, state: &Row, id: ProcessId) -> bool {
-        self.node(state, id).activity != Activity::Down
+    fn activity(&self, state: &Row, id: ProcessId) -> Activity {
+        self.transitions.activity(node(state, id))
     }
 
-    fn rest(&self, state: &Row) -> &EnvironmentState {
-        self.environments.at(state[REST])
+    fn is_up(&self, state: &Row, id: ProcessId) -> bool {
+        self.activity(state, id) != Activity::Down
+    }
+
+    fn rest(&self, state: &Row) -> &Conditions {
+        self.environments.conditions(state[REST])
+    }
+
+    fn budget_facts(&self, state: &Row) -> BudgetFacts {
+        self.environments.budget_facts(state[REST])
     }
 
     fn machine(&self, id: ProcessId) -> ProcessSet {
@@ -306,82 +324,90 @@ impl Schedules {
     }
 
     fn busy(&self, state: &Row) -> Option<ProcessId> {
-        self.setup.ids().find(|id| self.node(state, *id).activity == Activity::Busy)
+        self.setup.ids().find(|id| self.activity(state, *id) == Activity::Busy)
     }
 
     /// Returns the first busy process whose crash would stop no other.
     fn busy_alone(&self, state: &Row) -> Option<ProcessId> {
-        let may_crash = self.rest(state).left.halts();
+        let may_crash = self.budget_facts(state).halts;
         self.setup.ids().find(|id| {
-            self.node(state, *id).activity == Activity::Busy
+            self.activity(state, *id) == Activity::Busy
                 && (!may_crash || self.machine(*id).len() == 1)
         })
     }
 
-    /// Returns whether the effects of an input can be treated as one step.
-    fn is_fused(&self, state: &Row) -> bool {
-        self.query.is_fused(&self.rest(state).left)
+    /// Executes all effects that cannot be interrupted.
+    fn settle(&mut self, state: &mut Row) {
+        if self.budget_facts(state).is_fused {
+            while let Some(id) = self.busy(state) {
+                self.handle(state, id, Stimulus::Advance, None, EnvironmentStep::None);
+            }
+        }
     }
 
-    /// Returns the state after executing all effects that cannot be interrupted.
-    fn settled(&mut self, mut state: Row) -> Row {
-        if self.busy(&state).is_none() || !self.is_fused(&state) {
-            return state;
-        }
-
-        while let Some(id) = self.busy(&state) {
-            state = self.reacted(state, id, Stimulus::Advance, None, EnvironmentStep::None);
-        }
-        state
-    }
-
-    /// Returns the state after a process handles an enabled stimulus.
-    fn reacted(
+    /// Like [`Self::react`], but also executes the effects of that process, if nothing can
+    /// interrupt them.
+    fn handle(
         &mut self,
-        state: Row,
+        state: &mut Row,
         id: ProcessId,
         stimulus: Stimulus,
         taken: Option<u32>,
         turn: EnvironmentStep,
-    ) -> Row {
-        let place = self.transitions.react(&self.setup, id, node(&state, id), stimulus);
-        let place = place.expect("only a fault at a disk may turn out to be impossible");
-        self.changed(state, id, place, taken, turn)
+    ) {
+        let mut place = self.reaction(state, id, stimulus);
+        // Repeated records are forgotten after each effect.
+        if self.budget_facts(state).is_fused && !self.forgets_repeats {
+            place = self.transitions.completed(&self.setup, id, place);
+        }
+        self.change(state, id, place, taken, turn);
     }
 
-    /// Returns the state after applying a known change to a process.
-    fn changed(
+    /// Lets a process react to an enabled stimulus that takes no message from the network.
+    fn react(&mut self, state: &mut Row, id: ProcessId, stimulus: Stimulus, turn: EnvironmentStep) {
+        let place = self.reaction(state, id, stimulus);
+        self.change(state, id, place, None, turn);
+    }
+
+    fn reaction(&mut self, state: &Row, id: ProcessId, stimulus: Stimulus) -> u32 {
+        let place = self.transitions.react(&self.setup, id, node(state, id), stimulus);
+        place.expect("only a fault at a disk may turn out to be impossible")
+    }
+
+    /// Applies a known change to a process.
+    fn change(
         &mut self,
-        mut state: Row,
+        state: &mut Row,
         id: ProcessId,
         place: u32,
         taken: Option<u32>,
         turn: EnvironmentStep,
-    ) -> Row {
-        let Change { node: after, ref sent, happening } = *self.transitions.change(place);
-        state[FIRST + id.index()] = after;
-        if taken.is_some() || !sent.is_empty() {
-            self.exchange(&mut state, taken, place);
+    ) {
+        let Change { node, sent, happening, .. } = self.transitions.change(place);
+        state[FIRST + id.index()] = node;
+        if taken.is_some() || sent != 0 {
+            self.exchange(state, taken, sent);
         }
-
-        let seen = (happening, self.transitions.happening(happening));
-        state[REST] = self.environments.after(&self.setup, state[REST], turn, seen);
-        self.forget_repeats(&mut state, ProcessSet::one(id));
-        state
+        if happening != 0 || !matches!(turn, EnvironmentStep::None) {
+            let happenings = &self.transitions.happenings;
+            state[REST] = self.environments.after(state[REST], turn, happening, happenings);
+        }
+        self.forget_repeats(state, ProcessSet::one(id));
     }
 
-    /// Returns the state after a step that affects only the environment.
-    fn turned(
-        &mut self,
-        mut state: Row,
-        turn: EnvironmentStep,
-        network: Option<Box<[u32]>>,
-    ) -> Row {
-        if let Some(network) = network {
-            state[NETWORK] = self.networks.number(network);
-        }
-        state[REST] = self.environments.after(&self.setup, state[REST], turn, (0, &[]));
-        state
+    /// Takes a step that affects only the environment.
+    fn turn(&mut self, state: &mut Row, turn: EnvironmentStep) {
+        state[REST] = self.environments.after(state[REST], turn, 0, &self.transitions.happenings);
+    }
+
+    /// Replaces the messages in flight by an edited copy.
+    fn edit_network(&mut self, state: &mut Row, edit: impl FnOnce(&mut Self, &mut Vec<u32>)) {
+        let mut flights = core::mem::take(&mut self.next_flights);
+        flights.clear();
+        flights.extend_from_slice(self.networks.value(state[NETWORK]));
+        edit(self, &mut flights);
+        state[NETWORK] = self.networks.number(&flights);
+        self.next_flights = flights;
     }
 }
 

@@ -19,7 +19,7 @@ use coordinator_workflow::Workflow;
 use super::{
     Exploration, Goal, Query, QueryError, QueryLimit, QueryResult, Target,
     monotonic::{Claim, Proof},
-    progress::NO_PROGRESS,
+    progress::{NO_PROGRESS, add_reached},
     reduction::{Tables, Tabulated, Tabulation},
     schedules::{Recipe, Reduction},
     votes::EveryVote,
@@ -245,7 +245,7 @@ impl Strategy {
             return self.give_up_symmetry();
         }
 
-        self.reached.extend(search.reached());
+        add_reached(&mut self.reached, search.reached());
         self.blind_spots.extend(search.blind_spots);
         match search.answer() {
             QueryResult::Unfinished => return,

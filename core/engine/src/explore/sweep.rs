@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use coordinator_checker::Search;
 
-use super::schedules::{Move, Obligations, Packed};
+use super::schedules::{Move, Obligations, Offer, Packed};
 
 #[derive(Default)]
 pub(super) struct Sweep {
@@ -54,12 +54,22 @@ impl Sweep {
                 continue;
             }
 
-            search.follow(self.next, |step, to| edges.extend(to.map(|to| (step, to))));
-            let after = edges.drain(..).fold(before, |stuck, (step, to)| {
-                let unhelped =
-                    search.model().unhelped_by(step, &search.state(self.next), &search.state(to));
-                stuck.intersection(self.stuck[to as usize].union(unhelped))
-            });
+            // No obligation relies on a fault. One successor usually fulfils them all.
+            let mut after = before;
+            for offer in [Offer::First, Offer::Ordinary] {
+                if after.is_empty() {
+                    break;
+                }
+                search.model_mut().0.offer = offer;
+                search.follow(self.next, |step, to| edges.extend(to.map(|to| (step, to))));
+                search.model_mut().0.offer = Offer::All;
+
+                let (model, state) = (search.model(), search.state(self.next));
+                after = edges.drain(..).fold(after, |stuck, (step, to)| {
+                    let unhelped = model.unhelped_by(step, &state, &search.state(to));
+                    stuck.intersection(self.stuck[to as usize].union(unhelped))
+                });
+            }
             self.is_stable &= after == before;
             self.stuck[self.next as usize] = after;
         }

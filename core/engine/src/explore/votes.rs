@@ -7,7 +7,7 @@ use coordinator_protocols::{num::bounded, protocol::WorkOutcome};
 
 use super::{
     Exploration, Goal, Grain, Query, QueryError, QueryLimit, QueryResult, Target,
-    progress::{NO_PROGRESS, together},
+    progress::{NO_PROGRESS, add_reached, together},
     refinement::{self, OneSearch},
     schedules::{Recipe, Schedules, is_interchangeable},
 };
@@ -195,7 +195,7 @@ impl Exploration for EveryVote {
         let before = self.counted_restarts();
         let progress = together(&self.progress, search.advance(states));
         self.is_approximate |= self.counted_restarts() != before;
-        self.reached.extend(search.reached());
+        add_reached(&mut self.reached, search.reached());
         self.blind_spots.extend(search.blind_spots());
 
         let (answer, unproved) = self.result(&mut *search);

@@ -107,7 +107,12 @@ fn short_name(role: lab::Role, number: u8) -> Cow<'static, str> {
 
 /// Converts the positions that a hook of a Lab program returns.
 pub(crate) fn reached(positions: Positions) -> Reached {
-    positions.into_iter().map(|(line, column)| lab::Position { line, column }).collect()
+    each_reached(positions).collect()
+}
+
+/// Like [`reached`], without building a set.
+pub(crate) fn each_reached(positions: Positions) -> impl Iterator<Item = lab::Position> {
+    positions.into_iter().map(|(line, column)| lab::Position { line, column })
 }
 
 /// Every role of the language, in the order in which diagrams show the processes.

@@ -14,7 +14,9 @@ impl ProcessId {
 }
 
 /// The role of a process in its protocol.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, serde::Serialize, serde::Deserialize,
+)]
 pub enum Role {
     /// Collects votes and decides the outcome. Also called the transaction manager (TM).
     Coordinator,

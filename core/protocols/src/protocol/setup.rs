@@ -83,6 +83,7 @@ impl Setup {
     }
 
     /// Returns every process, in order.
+    #[inline]
     pub fn ids(&self) -> impl Iterator<Item = ProcessId> + use<> {
         (0..bounded(self.processes.len())).map(ProcessId)
     }

@@ -1,9 +1,10 @@
 //! The behaviours of a user's protocol that can hide a violation from the rules.
 
 use coordinator_protocols::protocol::Role;
+use serde::{Deserialize, Serialize};
 
 /// The blind spots that one or more runs have had. Each gives a pass a caveat or a warning.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BlindSpots {
     /// The role of a process that has left the transaction without ever entering a decided state,
     /// although its decision matters. It may have acted on an outcome that no rule has seen, because

@@ -248,7 +248,8 @@ impl Monitor {
 
     /// Applies every rule, in the order of [`Self::properties`].
     pub(super) fn reasons(&self, setup: &Setup, future: Future) -> Vec<Reason> {
-        let mut all = Vec::from_iter(self.program.map(Reason::Program));
+        let mut all = Vec::with_capacity(PropertySet::BITS as usize / 2);
+        all.extend(self.program.map(Reason::Program));
         match &self.memory {
             Memory::AtomicCommit(observed) => {
                 apply(&atomic_commit::RULES, observed, setup, future, &mut all);
@@ -269,8 +270,7 @@ impl Monitor {
     }
 
     fn with_ruling(&self, setup: &Setup, future: Future, ruling: Ruling) -> PropertySet {
-        let reasons = self.reasons(setup, future);
-        reasons.iter().rev().fold(0, |set, it| set << 1 | PropertySet::from(it.ruling() == ruling))
+        with_ruling(&self.reasons(setup, future), ruling)
     }
 
     /// Returns the properties that are violated whatever happens later.
@@ -283,9 +283,12 @@ impl Monitor {
         self.with_ruling(setup, Future::Unchanging, Ruling::Violated)
     }
 
-    /// Returns the properties that no longer apply, whatever happens later.
-    pub(crate) fn excused(&self, setup: &Setup) -> PropertySet {
-        self.with_ruling(setup, Future::Open, Ruling::NotApplicable)
+    /// Returns the [violated](Self::violated) properties, and those that no longer apply, whatever
+    /// happens later.
+    pub(crate) fn violated_and_excused(&self, setup: &Setup) -> (PropertySet, PropertySet) {
+        let reasons = self.reasons(setup, Future::Open);
+        let violated = self.design.unwrap_or_else(|| with_ruling(&reasons, Ruling::Violated));
+        (violated, with_ruling(&reasons, Ruling::NotApplicable))
     }
 
     /// Returns the id of the first property that is violated whatever happens later.
@@ -418,6 +421,10 @@ impl Monitor {
             Memory::Workflow(observed) => observed.heap_bytes(),
         }
     }
+}
+
+fn with_ruling(reasons: &[Reason], ruling: Ruling) -> PropertySet {
+    reasons.iter().rev().fold(0, |set, it| set << 1 | PropertySet::from(it.ruling() == ruling))
 }
 
 fn apply<O>(rules: &[Rule<O>], observed: &O, setup: &Setup, future: Future, all: &mut Vec<Reason>) {

@@ -2,7 +2,10 @@
 
 use alloc::boxed::Box;
 
-use coordinator_checker::Progress;
+use coordinator_checker::{Progress, SearchOutcome};
+use serde::{Deserialize, Serialize};
+
+use coordinator_protocols::protocol::Positions;
 
 use super::plan::{Effort, Row};
 use crate::{
@@ -12,7 +15,7 @@ use crate::{
         progress::NO_PROGRESS,
         strategy::{Strategy, TURN, sample, speculate},
     },
-    program::Reached,
+    program::{self, Reached},
 };
 
 /// A search that the full check needs. Its result depends on no other search.
@@ -39,12 +42,23 @@ pub struct FinishedSearch {
     pub(super) reached: Reached,
 }
 
+/// The result of a search that has found nothing, in a form that can be sent to another process.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SearchSummary {
+    limit: Option<QueryLimit>,
+    /// The final statistics.
+    pub progress: Progress,
+    blind_spots: BlindSpots,
+    reached: Positions,
+}
+
 /// A search that has begun.
-pub(super) struct RunningSearch {
+pub struct RunningSearch {
     planned: PlannedSearch,
     /// `None` until the first turn.
     engine: Option<Engine>,
-    pub(super) progress: Progress,
+    /// The statistics so far.
+    pub progress: Progress,
 }
 
 enum Engine {
@@ -67,7 +81,16 @@ impl PlannedSearch {
         None
     }
 
-    pub(super) fn start(&self) -> RunningSearch {
+    /// Returns this search with the result that another process has found for it.
+    pub fn finished_as(self, summary: SearchSummary) -> FinishedSearch {
+        let SearchSummary { limit, progress, blind_spots, reached } = summary;
+        let result = limit.map_or(QueryResult::None, QueryResult::Limit);
+        let reached = program::reached(reached);
+        FinishedSearch { planned: self, result, progress, blind_spots, reached }
+    }
+
+    /// Starts the search, for a caller that runs it in slices.
+    pub fn start(&self) -> RunningSearch {
         RunningSearch { planned: self.clone(), engine: None, progress: NO_PROGRESS }
     }
 
@@ -108,11 +131,30 @@ impl FinishedSearch {
     pub const fn has_failed(&self) -> bool {
         matches!(self.result, QueryResult::Found(_))
     }
+
+    /// Returns the summary, unless the result makes most of the later searches unnecessary.
+    pub fn summary(&self) -> Option<SearchSummary> {
+        let PlannedSearch { row, is_required, .. } = self.planned;
+        let limit = match self.result {
+            _ if matches!(self.progress.outcome, SearchOutcome::Violated(_)) => return None,
+            QueryResult::None => None,
+            QueryResult::Limit(limit) if !is_required || row.is_proof() => Some(limit),
+            QueryResult::Limit(_) | QueryResult::Found(_) | QueryResult::Unfinished => return None,
+        };
+
+        let reached = self.reached.iter().map(|at| (at.line, at.column)).collect();
+        Some(SearchSummary {
+            limit,
+            progress: self.progress,
+            blind_spots: self.blind_spots,
+            reached,
+        })
+    }
 }
 
 impl RunningSearch {
     /// Searches about `states` more states, and returns the result once there is one.
-    pub(super) fn advance(&mut self, states: u32) -> Option<FinishedSearch> {
+    pub fn advance(&mut self, states: u32) -> Option<FinishedSearch> {
         let (row, query) = (self.planned.row, self.planned.query.clone());
         for _ in 0..states.div_ceil(TURN) {
             // The last searches must not make the check inconclusive by using up a program's replies.

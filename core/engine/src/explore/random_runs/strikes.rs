@@ -5,11 +5,11 @@
 //! end again, so a fault is as likely late as early. Each walk uses only a few kinds of fault (swarm
 //! testing, Groce et al. 2012).
 
-use alloc::{collections::BTreeSet, vec::Vec};
+use alloc::vec::Vec;
 
 use coordinator_protocols::num::bounded;
 
-use super::walker::{Ending, MAX_REPEATS, State, Walker};
+use super::walker::{Ending, MAX_REPEATS, Seen, State, Walker};
 use crate::{
     explore::{
         Query, Timing,
@@ -161,7 +161,7 @@ impl<'a, 'model> Strikes<'a, 'model> {
 
     /// Takes random steps until everything is repaired, and the protocol stops or repeats itself.
     fn run_to_end(&mut self) {
-        let (mut seen, mut progress) = (BTreeSet::new(), self.walker.walk.steps.len());
+        let (mut seen, mut progress) = (Seen::default(), self.walker.walk.steps.len());
         for _ in 0..MAX_STEPS * self.walker.stretch() {
             let is_stalled = self.walker.walk.steps.len() > progress + MAX_REPEATS;
             let Some(choice) = self.next(is_stalled) else { break };

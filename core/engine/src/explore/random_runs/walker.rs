@@ -4,7 +4,7 @@
 //! draws its own rates of faults and timeouts and its own slow messages (swarm testing, Groce et
 //! al. 2012), because uniform choices rarely delay one message for long.
 
-use alloc::{collections::BTreeSet, vec::Vec};
+use alloc::vec::Vec;
 
 use coordinator_checker::{Model, Path};
 
@@ -15,6 +15,7 @@ use crate::{
 };
 
 pub(super) type State = [u32; 32];
+pub(super) type Seen = hashbrown::HashSet<State, rustc_hash::FxBuildHasher>;
 pub(super) type Walk = Path<State, Move>;
 
 /// The maximum number of random steps in a walk, and of the steps after them.
@@ -23,6 +24,8 @@ const MAX_CALM_STEPS: u32 = 400;
 /// The number of steps without a new state after which the protocol is suspected of retrying
 /// forever.
 pub(super) const MAX_REPEATS: usize = 24;
+/// A number of successors that few states exceed.
+const USUAL_CHOICES: usize = 4;
 /// The weight of an ordinary step.
 const USUAL: u32 = 128;
 
@@ -49,13 +52,13 @@ impl<'a> Walker<'a> {
         model.0.takes_turns = false;
         let mut initial = [0; _];
         model.initial(|state| initial = state);
-        let is_at_goal = model.invariants().iter().any(|it| !(it.holds)(model, initial));
+        let is_at_goal = model.is_at_goal(&initial);
         Self { model, walk: Path { initial, steps: Vec::new() }, is_at_goal, taken: 0 }
     }
 
     /// Returns the factor for the limits on steps. A commit between groups takes three times as many.
     pub(super) fn stretch(&self) -> u32 {
-        if self.model.0.is_replicated() { 3 } else { 1 }
+        if self.model.0.is_replicated { 3 } else { 1 }
     }
 
     fn state(&self) -> State {
@@ -69,7 +72,7 @@ impl<'a> Walker<'a> {
 
     pub(super) fn choices(&mut self, offer: Offer) -> Vec<(Move, State)> {
         self.model.0.offer = offer;
-        let mut choices = Vec::new();
+        let mut choices = Vec::with_capacity(USUAL_CHOICES);
         if !self.is_at_goal {
             self.model.successors(self.state(), |step, state| choices.push((step, state)));
         }
@@ -77,8 +80,7 @@ impl<'a> Walker<'a> {
     }
 
     pub(super) fn take(&mut self, choice: (Move, State)) {
-        let model = &*self.model;
-        self.is_at_goal = model.invariants().iter().any(|it| !(it.holds)(model, choice.1));
+        self.is_at_goal = self.model.is_at_goal(&choice.1);
         self.walk.steps.push(choice);
         self.taken += 1;
     }
@@ -111,7 +113,7 @@ impl<'a> Walker<'a> {
 
     /// Continues without faults. Timers fire in turn, and only if nothing else can happen.
     pub(super) fn finish(&mut self) -> Ending {
-        let (mut seen, mut progress, mut fired) = (BTreeSet::new(), self.walk.steps.len(), 0);
+        let (mut seen, mut progress, mut fired) = (Seen::default(), self.walk.steps.len(), 0);
         for _ in 0..MAX_CALM_STEPS * self.stretch() {
             let mut choices = self.choices(Offer::None);
             choices.retain(|it| it.0.step.fault().is_none());

@@ -142,6 +142,9 @@ impl Unmerged<'_> {
                 .map(move |it| (it.stimulus.message().map(index), it.to))
         });
 
-        Some(Automaton { class_of, classes, live })
+        let ids = self.nodes.iter().map(|(node, _)| *node as usize);
+        let mut by_id = vec![u32::MAX; ids.clone().max().map_or(0, |last| last + 1)];
+        ids.zip(class_of).for_each(|(id, class)| by_id[id] = class);
+        Some(Automaton { class_of: by_id, classes, live })
     }
 }

@@ -29,7 +29,7 @@ use crate::{
         },
     },
     fault::{Budget, FAULTS},
-    program::Reached,
+    program::{Reached, each_reached},
     snapshot::Rival,
 };
 
@@ -173,7 +173,9 @@ impl Tabulation {
     /// Returns the approximate memory use in bytes.
     pub(in crate::explore) fn bytes(&self) -> u64 {
         let transitions = self.transitions * size_of::<Transition>() as u64;
-        self.processes.borrow().bytes() + 2 * (transitions + self.labels.bytes())
+        let automata = self.tables.iter().flat_map(|table| &table.automata);
+        let classes: usize = automata.map(|it| size_of_val(&*it.class_of)).sum();
+        self.processes.borrow().bytes() + 2 * (transitions + self.labels.bytes()) + classes as u64
     }
 
     const fn work(&self) -> u64 {
@@ -278,7 +280,9 @@ impl Tabulation {
         let label = self.labels.number(Label {
             sent: reaction.sent.into(),
             events: events.map(|event| Monitor::essence(&self.setup, event)).collect(),
-            reached: reaction.reached.difference(&self.covered).copied().collect(),
+            reached: each_reached(reaction.reached)
+                .filter(|it| !self.covered.contains(it))
+                .collect(),
         });
         self.transitions += 1;
 
@@ -326,8 +330,8 @@ impl Tabulation {
             return Tabulated::TooLarge(QueryLimit::Tables);
         };
 
-        let states = core::mem::replace(&mut draft.states, Interner::new());
-        self.tables.push(Table { states, automata: [first, last] });
+        draft.states = Interner::new();
+        self.tables.push(Table { automata: [first, last] });
         Tabulated::Unfinished
     }
 }

@@ -8,7 +8,7 @@
 use coordinator_protocols::protocol::ProcessId;
 
 use super::{
-    NETWORK, Row, SERVED, Schedules, Stimulus, environment::EnvironmentStep, node,
+    NETWORK, Row, SERVED, Schedules, Stimulus, conditions::EnvironmentStep, node,
     successors::Found, symmetry::is_interchangeable,
 };
 use crate::explore::{Grain, Query, SearchSettings};
@@ -71,7 +71,7 @@ impl Schedules {
     fn after_serving(&mut self, mut state: Row, id: ProcessId, served: u32) -> Row {
         for place in 0..=served.ilog2() {
             let network = state[NETWORK];
-            state = self.reacted(state, id, Stimulus::Advance, None, EnvironmentStep::None);
+            self.react(&mut state, id, Stimulus::Advance, EnvironmentStep::None);
             if served >> place & 1 == 0 {
                 state[NETWORK] = network;
             }

@@ -8,34 +8,32 @@
 use alloc::vec::Vec;
 
 use super::{
-    NETWORK, Row, ScheduleStep, Schedules, environment::EnvironmentStep, successors::Found,
+    NETWORK, REST, Row, ScheduleStep, Schedules, conditions::EnvironmentStep, successors::Found,
 };
 use crate::{explore::replay::Planned, fault::Fault};
 
 impl Schedules {
     /// Calls `found` with the successors of a state in which nothing has failed. Any other state
     /// has none.
-    pub(super) fn calm_steps(&mut self, state: Row, found: Found<'_>) {
-        if self.rest(&state).monitor.may_give_up() {
+    pub(super) fn calm_steps(&mut self, state: &Row, found: Found<'_>) {
+        if self.environments.monitor(state[REST]).may_give_up() {
             return;
         }
 
-        let mut steps = Vec::new();
-        self.steps(state, &mut |step, after| steps.push((step, after)));
-        for envelope in self.rest(&state).delivered.clone() {
-            if !self.networks.value(state[NETWORK]).contains(&envelope) {
-                self.deliver(&state, envelope, None, &mut |step, after| steps.push((step, after)));
-            }
-        }
-
-        for (step, mut after) in steps {
+        let remember: Found<'_> = &mut |model, step, after| {
             if let ScheduleStep::Deliver(envelope) = step
-                && let (from, to) = self.transitions.ends(envelope)
-                && !self.setup.share_host(from, to)
+                && let (from, to) = model.transitions.ends(envelope)
+                && !model.setup.share_host(from, to)
             {
-                after = self.turned(after, EnvironmentStep::Remember(envelope), None);
+                model.turn(after, EnvironmentStep::Remember(envelope));
             }
-            found(step, after);
+            found(model, step, after);
+        };
+        self.steps(state, remember);
+        for envelope in self.rest(state).delivered.clone() {
+            if !self.networks.value(state[NETWORK]).contains(&envelope) {
+                self.deliver(state, envelope, None, remember);
+            }
         }
     }
 

@@ -1,6 +1,6 @@
 //! Counts identical messages in flight, up to a cap.
 
-use alloc::{boxed::Box, collections::BTreeSet, vec::Vec};
+use alloc::{collections::BTreeSet, vec::Vec};
 
 use super::{INEXACT, NETWORK, Row, Schedules, interner::Memo};
 
@@ -46,34 +46,19 @@ impl Schedules {
         self.begin();
     }
 
-    /// Updates the network of `state` after a move. `taken` is the id of the delivered message, if
-    /// any, and `change` is the id of the reaction whose messages are sent.
-    pub(super) fn exchange(&mut self, state: &mut Row, taken: Option<u32>, change: u32) {
+    /// Updates the network of `state` after a move. `taken` is the id of the delivered or lost
+    /// message, if any, and `sent` that of the list of the messages that are sent.
+    pub(super) fn exchange(&mut self, state: &mut Row, taken: Option<u32>, sent: u32) {
         let took = taken.map_or(0, |envelope| envelope + 1);
-        let key = [state[NETWORK], took, change];
+        let key = [state[NETWORK], took, sent];
+
+        // The lowest bit of the result records whether a message exceeded the cap.
         let result = self.deliveries.get(key).unwrap_or_else(|| {
-            let mut flights = self.without(state, taken).into_vec();
-            let mut exceeded = Vec::new();
-            for envelope in &self.transitions.change(change).sent {
-                if !self.copies.is_full(&flights, *envelope) {
-                    flights.insert(flights.partition_point(|it| it < envelope), *envelope);
-                } else if !self.setup.is_built_in() {
-                    exceeded.push(*envelope);
-                }
-            }
-
-            // The lowest bit of the result records whether a message exceeded the cap.
-            let result =
-                self.networks.number(flights.into()) << 1 | u32::from(!exceeded.is_empty());
-            for envelope in exceeded {
-                for renamed in self.renamed_envelopes(envelope) {
-                    self.copies.grew |= self.copies.exceeded.insert(renamed);
-                }
-            }
-            self.deliveries.insert(key, result)
+            let has_exceeded = self.edit_flights(state, taken, sent);
+            self.deliveries.insert(key, state[NETWORK] << 1 | u32::from(has_exceeded))
         });
-
         state[NETWORK] = result >> 1;
+
         // Under asynchronous timing an uncounted copy is simply late; under synchronous timing it
         // holds back timers.
         if self.tracks_overdue_timers() {
@@ -81,12 +66,27 @@ impl Schedules {
         }
     }
 
-    /// Returns the messages in flight, without one copy of `taken`.
-    pub(super) fn without(&self, state: &Row, taken: Option<u32>) -> Box<[u32]> {
-        let mut flights = self.networks.value(state[NETWORK]).to_vec();
-        if let Some(place) = taken.and_then(|envelope| flights.binary_search(&envelope).ok()) {
-            flights.remove(place);
+    /// Computes an [exchange](Self::exchange), and returns whether a message exceeded the cap.
+    fn edit_flights(&mut self, state: &mut Row, taken: Option<u32>, sent: u32) -> bool {
+        let mut exceeded = Vec::new();
+        self.edit_network(state, |model, flights| {
+            if let Some(place) = taken.and_then(|envelope| flights.binary_search(&envelope).ok()) {
+                flights.remove(place);
+            }
+            for envelope in model.transitions.sent.value(sent) {
+                if !model.copies.is_full(flights, *envelope) {
+                    flights.insert(flights.partition_point(|it| it < envelope), *envelope);
+                } else if !model.setup.is_built_in() {
+                    exceeded.push(*envelope);
+                }
+            }
+        });
+
+        for envelope in &exceeded {
+            for renamed in self.renamed_envelopes(*envelope) {
+                self.copies.grew |= self.copies.exceeded.insert(renamed);
+            }
         }
-        flights.into()
+        !exceeded.is_empty()
     }
 }

@@ -1,100 +1,47 @@
-//! The search state outside processes and messages: the monitor, the remaining fault budget and the
-//! cuts.
+//! The search state outside processes and messages: a monitor, and the [`Conditions`].
+//!
+//! The two parts are interned separately. A search has few conditions, so they stay in the
+//! processor's cache, and each monitor is copied and judged once for all of them.
 
-use alloc::{vec, vec::Vec};
+use alloc::vec::Vec;
 
-use coordinator_protocols::protocol::{Decision, Names, ProcessId, ProcessSet, Setup};
+use coordinator_protocols::{
+    num::bounded,
+    protocol::{Decision, Names, ProcessId, ProcessSet, Setup},
+};
 
 use super::{
+    conditions::{Conditions, EnvironmentStep},
     cuts::Cut,
     interner::{Interner, Memo},
+    node_transitions::Happening,
     timing::TimerRule,
 };
 use crate::{
     analysis::verdict::{BlindSpots, Monitor, PropertySet},
-    event::{Event, Loss, MessageId},
-    fault::{Budget, FAULTS, FaultKind},
+    event::{Event, MessageId},
+    explore::Query,
+    fault::FAULTS,
     heap,
 };
 
-/// The state that processes cannot observe.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) struct EnvironmentState {
-    pub(super) monitor: Monitor,
-    /// The remaining fault budget.
-    pub(super) left: Budget,
-    /// The cuts that have not healed.
-    pub(super) cuts: Vec<Cut>,
-    /// The (sender, receiver) pairs whose last message was lost, sorted.
-    pub(super) lost: Vec<(ProcessId, ProcessId)>,
-    /// The processes that have ever crashed.
-    pub(super) crashed: ProcessSet,
-    /// The messages that have arrived, sorted. Only the [calm](super::calm) model records them.
-    pub(super) delivered: Vec<u32>,
-}
-
-impl EnvironmentState {
-    fn heap_bytes(&self) -> usize {
-        let Self { monitor, cuts, lost, delivered, .. } = self;
-        monitor.heap_bytes() + heap::of(cuts) + heap::of(lost) + heap::of(delivered)
-    }
-}
-
-/// A change to the environment.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) enum EnvironmentStep {
-    /// No change.
-    None,
-    /// A fault or repair that affects processes, or has no more specific variant.
-    Fault(FaultKind),
-    /// A machine stops, by a fault of this kind.
-    Halt(FaultKind, ProcessSet),
-    /// A message is lost: by a fault, or because its receiver was down.
-    Lose(ProcessId, ProcessId, Loss),
-    /// A message arrives.
-    Arrive(ProcessId, ProcessId),
-    /// The network splits.
-    Cut(Cut),
-    /// The network heals.
-    Heal,
-    /// The rest of the budget is given up.
-    EndFaults,
-    /// A timer fires; `is_idle` if nothing else could happen.
-    Timeout { is_idle: bool },
-    /// The facts that can no longer affect a run are discarded. Holds the processes that are down
-    /// forever.
-    Forget(ProcessSet),
-    /// The message with this id has arrived, and may arrive again.
-    Remember(u32),
-}
-
-impl EnvironmentStep {
-    /// Returns the environment step for a fault or repair at a machine.
-    pub(super) fn of_a_process(kind: FaultKind, machine: ProcessSet) -> Self {
-        if kind.info().halts { Self::Halt(kind, machine) } else { Self::Fault(kind) }
-    }
-}
-
-/// Cached facts about an environment.
-#[derive(Clone, Copy)]
+/// Cached facts about a monitor.
 pub(super) struct Facts {
     /// See [`Monitor::violated`].
     pub(super) violated: PropertySet,
     /// See [`Monitor::unfulfilled`].
     pub(super) unfulfilled: PropertySet,
-    /// See [`Monitor::excused`].
+    /// See [`Monitor::violated_and_excused`].
     pub(super) excused: PropertySet,
     /// Whether something is unfinished although every failure is repaired.
     pub(super) waits: bool,
-    /// Whether the remaining budget allows a fault at a disk.
-    pub(super) harms_disks: bool,
     /// The processes that have ever decided to commit, and likewise to abort.
     commit: ProcessSet,
     abort: ProcessSet,
 }
 
 impl Facts {
-    pub(super) const fn deciders(self, decision: Decision) -> ProcessSet {
+    pub(super) const fn deciders(&self, decision: Decision) -> ProcessSet {
         match decision {
             Decision::Commit => self.commit,
             Decision::Abort => self.abort,
@@ -102,12 +49,41 @@ impl Facts {
     }
 }
 
+/// Cached facts about a remaining budget.
+#[derive(Clone, Copy)]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
+pub(super) struct BudgetFacts {
+    /// Whether it allows a fault at a disk.
+    pub(super) harms_disks: bool,
+    /// See [`Budget::halts`](crate::fault::Budget::halts).
+    pub(super) halts: bool,
+    /// See [`Query::is_fused`].
+    pub(super) is_fused: bool,
+    /// See [`Query::orders_timeouts`].
+    pub(super) orders_timeouts: bool,
+}
+
+/// The ids of the two parts of an environment.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Parts {
+    monitor: u32,
+    conditions: u32,
+}
+
 /// The interned environments and their memoised transitions.
 pub(super) struct EnvironmentTable {
-    known: Interner<EnvironmentState>,
+    setup: Setup,
+    query: Query,
+    parts: Vec<Parts>,
+    /// The id of each pair of parts.
+    ids: Memo,
+    monitors: Interner<Monitor>,
     facts: Vec<Facts>,
-    turns: Interner<EnvironmentStep>,
-    memo: Memo,
+    monitor_steps: Memo,
+    conditions: Interner<Conditions>,
+    budget_facts: Vec<BudgetFacts>,
+    condition_steps: Memo,
+    cuts: Interner<Cut>,
     /// Whether to track lost messages, which only matters if timers depend on them.
     keeps_losses: bool,
     /// The blind spots of every environment so far.
@@ -115,98 +91,176 @@ pub(super) struct EnvironmentTable {
 }
 
 impl EnvironmentTable {
-    pub(super) fn new(rule: TimerRule) -> Self {
-        let turns = Interner::starting_with(EnvironmentStep::None);
-        let keeps_losses = rule == TimerRule::Awaited;
+    pub(super) fn new(setup: &Setup, query: &Query, rule: TimerRule) -> Self {
         Self {
-            known: Interner::new(),
+            setup: setup.clone(),
+            query: query.clone(),
+            parts: Vec::new(),
+            ids: Memo::new(),
+            monitors: Interner::new(),
             facts: Vec::new(),
-            turns,
-            memo: Memo::new(),
-            keeps_losses,
+            monitor_steps: Memo::new(),
+            conditions: Interner::new(),
+            budget_facts: Vec::new(),
+            condition_steps: Memo::new(),
+            cuts: Interner::new(),
+            keeps_losses: rule == TimerRule::Awaited,
             blind_spots: BlindSpots::default(),
         }
     }
 
     /// Returns the initial environment.
-    pub(super) fn begin(
-        &mut self,
-        setup: &Setup,
-        mut start: EnvironmentState,
-        events: &[Event],
-    ) -> u32 {
+    pub(super) fn begin(&mut self, mut monitor: Monitor, events: &[Event]) -> u32 {
         for event in events {
-            start.monitor.see(setup, event);
+            monitor.see(&self.setup, event);
         }
-        self.number(setup, start)
+        let conditions = self.conditions_number(Conditions::new(self.query.budget));
+        let monitor = self.monitor_number(monitor);
+        self.number(Parts { monitor, conditions })
     }
 
-    pub(super) fn at(&self, number: u32) -> &EnvironmentState {
-        self.known.value(number)
+    pub(super) fn conditions(&self, number: u32) -> &Conditions {
+        self.conditions.value(self.parts[number as usize].conditions)
     }
 
-    pub(super) fn facts(&self, number: u32) -> Facts {
-        self.facts[number as usize]
+    pub(super) fn budget_facts(&self, number: u32) -> BudgetFacts {
+        self.budget_facts[self.parts[number as usize].conditions as usize]
     }
 
-    /// Returns the environment after a step, once the monitor has observed its events.
+    pub(super) fn monitor(&self, number: u32) -> &Monitor {
+        self.monitors.value(self.parts[number as usize].monitor)
+    }
+
+    pub(super) fn facts(&self, number: u32) -> &Facts {
+        &self.facts[self.parts[number as usize].monitor as usize]
+    }
+
+    /// Returns the environment after a step, once the monitor has observed a happening. That has
+    /// the id 0 if it is empty.
     pub(super) fn after(
         &mut self,
-        setup: &Setup,
         before: u32,
         turn: EnvironmentStep,
-        happening: (u32, &[Event]),
+        happening: u32,
+        happenings: &Interner<Happening>,
     ) -> u32 {
-        if turn == EnvironmentStep::None && happening.0 == 0 {
-            return before;
+        let old = self.parts[before as usize];
+        let mut new = old;
+        let [kind, detail] = self.code(turn);
+        if kind != 0 {
+            let key = [old.conditions, kind, detail];
+            new.conditions = self.condition_steps.get(key).unwrap_or_else(|| {
+                let after = self.conditions_after(old.conditions, turn);
+                self.condition_steps.insert(key, after)
+            });
         }
 
-        let turn_number = self.turns.number(turn);
-        let key = [before, turn_number, happening.0];
-        if let Some(known) = self.memo.get(key) {
-            return known;
+        // These codes have what a monitor can see of a step.
+        let seen = match turn {
+            EnvironmentStep::Lose(.., why) => 1 + why as u32,
+            EnvironmentStep::Heal => 4,
+            EnvironmentStep::Timeout { is_idle: true } => 5,
+            EnvironmentStep::Cut(_) => 6 + detail,
+            _ => 0,
+        };
+        if seen != 0 || happening != 0 {
+            let key = [old.monitor, seen, happening];
+            new.monitor = self.monitor_steps.get(key).unwrap_or_else(|| {
+                let after = self.monitor_after(old.monitor, turn, happenings.value(happening));
+                self.monitor_steps.insert(key, after)
+            });
         }
 
-        let mut after = self.known.value(before).clone();
-        after.take(setup, turn);
+        if new == old { before } else { self.number(new) }
+    }
+
+    /// Encodes what a step does to the conditions. Hashing the step itself would take longer than
+    /// the rest of a transition.
+    fn code(&mut self, turn: EnvironmentStep) -> [u32; 2] {
+        let link = |from: ProcessId, to: ProcessId| u32::from(from.0) << 8 | u32::from(to.0);
+        match turn {
+            EnvironmentStep::None => [0, 0],
+            EnvironmentStep::Fault(kind) => [1, kind as u32],
+            EnvironmentStep::Halt(kind, machine) => {
+                [2 | (kind as u32) << 8, bounded(machine.bits())]
+            }
+            EnvironmentStep::Lose(from, to, why) => [3 | (why as u32) << 8, link(from, to)],
+            EnvironmentStep::Arrive(from, to) => [4, link(from, to)],
+            EnvironmentStep::Cut(cut) => [5, self.cuts.number(cut)],
+            EnvironmentStep::Heal => [6, 0],
+            EnvironmentStep::EndFaults => [7, 0],
+            EnvironmentStep::Timeout { .. } => [8, 0],
+            EnvironmentStep::Forget(gone) => [9, bounded(gone.bits())],
+            EnvironmentStep::Remember(envelope) => [10, envelope],
+        }
+    }
+
+    #[inline(never)]
+    fn conditions_after(&mut self, before: u32, turn: EnvironmentStep) -> u32 {
+        let mut after = self.conditions.value(before).clone();
+        after.take(turn);
         if !self.keeps_losses {
             after.lost.clear();
         }
-        for event in happening.1 {
-            after.monitor.see(setup, event);
+        self.conditions_number(after)
+    }
+
+    #[inline(never)]
+    fn monitor_after(&mut self, before: u32, turn: EnvironmentStep, happening: &Happening) -> u32 {
+        let (mut monitor, setup) = (self.monitors.value(before).clone(), &self.setup);
+        match turn {
+            // Monitors ignore the id of a lost message, so any id will do.
+            EnvironmentStep::Lose(.., why) => {
+                monitor.see(setup, &Event::Lost { message: MessageId(0), why });
+            }
+            EnvironmentStep::Cut(Cut { from, to, .. }) => {
+                monitor.see(setup, &Event::Cut { from, to });
+            }
+            EnvironmentStep::Heal => monitor.see(setup, &Event::Healed),
+            EnvironmentStep::Timeout { is_idle: true } => monitor.wait(),
+            _ => {}
         }
 
-        let number = self.number(setup, after);
-        self.memo.insert(key, number)
+        for step in happening {
+            for event in step {
+                monitor.see(setup, event);
+            }
+            self.blind_spots.extend(monitor.blind_spots());
+        }
+        self.monitor_number(monitor)
     }
 
     /// Returns an environment with its processes renamed.
-    pub(super) fn renamed(&mut self, setup: &Setup, number: u32, names: &Names) -> u32 {
-        let mut renamed = self.known.value(number).clone();
-        renamed.monitor.rename(names);
-        for cut in &mut renamed.cuts {
-            (cut.from, cut.to) = (names.of_all(cut.from), names.of_all(cut.to));
-        }
-        for (from, to) in &mut renamed.lost {
-            (*from, *to) = (names.of(*from), names.of(*to));
-        }
-        renamed.lost.sort_unstable();
-        renamed.crashed = names.of_all(renamed.crashed);
-        self.number(setup, renamed)
+    pub(super) fn renamed(&mut self, number: u32, names: &Names) -> u32 {
+        let (mut monitor, mut conditions) =
+            (self.monitor(number).clone(), self.conditions(number).clone());
+        monitor.rename(names);
+        conditions.rename(names);
+
+        let monitor = self.monitor_number(monitor);
+        let conditions = self.conditions_number(conditions);
+        self.number(Parts { monitor, conditions })
     }
 
-    fn number(&mut self, setup: &Setup, environment: EnvironmentState) -> u32 {
-        let number = self.known.number_owning(environment, EnvironmentState::heap_bytes);
+    fn number(&mut self, parts: Parts) -> u32 {
+        let key = [parts.monitor, parts.conditions, 0];
+        self.ids.get(key).unwrap_or_else(|| {
+            self.parts.push(parts);
+            self.ids.insert(key, bounded(self.parts.len() - 1))
+        })
+    }
+
+    fn monitor_number(&mut self, monitor: Monitor) -> u32 {
+        let number = self.monitors.number_owning(monitor, Monitor::heap_bytes);
         if number as usize == self.facts.len() {
-            let EnvironmentState { monitor, left, .. } = self.known.value(number);
+            let (monitor, setup) = (self.monitors.value(number), &self.setup);
             self.blind_spots.extend(monitor.blind_spots());
-            let mut allowed = FAULTS.iter().filter(|info| left.count(info.kind) > 0);
+            let (violated, excused) = monitor.violated_and_excused(setup);
             self.facts.push(Facts {
-                violated: monitor.violated(setup),
+                violated,
                 unfulfilled: monitor.unfulfilled(setup),
-                excused: monitor.excused(setup),
+                excused,
                 waits: monitor.waits(),
-                harms_disks: allowed.any(|info| !info.at_disk(ProcessId(0), 1).is_empty()),
                 commit: monitor.decided(Decision::Commit),
                 abort: monitor.decided(Decision::Abort),
             });
@@ -214,81 +268,25 @@ impl EnvironmentTable {
         number
     }
 
+    fn conditions_number(&mut self, conditions: Conditions) -> u32 {
+        let left = conditions.left;
+        let number = self.conditions.number_owning(conditions, Conditions::heap_bytes);
+        if number as usize == self.budget_facts.len() {
+            let mut allowed = FAULTS.iter().filter(|info| left.count(info.kind) > 0);
+            self.budget_facts.push(BudgetFacts {
+                harms_disks: allowed.any(|info| !info.at_disk(ProcessId(0), 1).is_empty()),
+                halts: left.halts(),
+                is_fused: self.query.is_fused(&left),
+                orders_timeouts: self.query.orders_timeouts(&self.setup, &left),
+            });
+        }
+        number
+    }
+
     /// Returns the approximate memory use in bytes.
     pub(super) fn bytes(&self) -> u64 {
-        self.known.bytes() + heap::of(&self.facts) as u64 + self.turns.bytes() + self.memo.bytes()
-    }
-}
-
-impl EnvironmentState {
-    pub(super) fn new(monitor: Monitor, left: Budget) -> Self {
-        Self {
-            monitor,
-            left,
-            cuts: vec![],
-            lost: vec![],
-            crashed: ProcessSet::EMPTY,
-            delivered: vec![],
-        }
-    }
-
-    /// Returns whether a message would get through.
-    pub(super) fn connects(&self, from: ProcessId, to: ProcessId) -> bool {
-        !self.cuts.iter().any(|cut| cut.separates(from, to))
-    }
-
-    pub(super) fn take(&mut self, setup: &Setup, turn: EnvironmentStep) {
-        match turn {
-            EnvironmentStep::None => {}
-            EnvironmentStep::Fault(kind) => self.left.spend(kind),
-            EnvironmentStep::Halt(kind, machine) => {
-                self.left.spend(kind);
-                self.crashed = self.crashed.union(machine);
-            }
-            EnvironmentStep::Lose(from, to, why) => {
-                if why == Loss::Dropped {
-                    self.left.spend(FaultKind::Drop);
-                }
-                if let Err(place) = self.lost.binary_search(&(from, to)) {
-                    self.lost.insert(place, (from, to));
-                }
-                // Monitors ignore the id of a lost message, so any id will do.
-                self.monitor.see(setup, &Event::Lost { message: MessageId(0), why });
-            }
-            EnvironmentStep::Arrive(from, to) => self.lost.retain(|pair| *pair != (from, to)),
-            EnvironmentStep::Cut(cut) => {
-                self.left.spend(FaultKind::Cut);
-                self.cuts.push(cut);
-                self.monitor.see(setup, &Event::Cut { from: cut.from, to: cut.to });
-            }
-            EnvironmentStep::Heal => {
-                self.left.spend(FaultKind::Heal);
-                self.cuts.clear();
-                self.monitor.see(setup, &Event::Healed);
-            }
-            EnvironmentStep::EndFaults => {
-                (self.left, self.crashed) = (Budget::NONE, ProcessSet::EMPTY);
-                self.lost.clear();
-            }
-            EnvironmentStep::Remember(envelope) => {
-                if let Err(place) = self.delivered.binary_search(&envelope) {
-                    self.delivered.insert(place, envelope);
-                }
-            }
-            EnvironmentStep::Forget(gone) => {
-                let mut lost = core::mem::take(&mut self.lost);
-                lost.retain(|(from, to)| !self.is_severed(gone, *from, *to));
-                self.lost = lost;
-                if !self.left.halts() {
-                    self.crashed = ProcessSet::EMPTY;
-                }
-            }
-            EnvironmentStep::Timeout { is_idle } => {
-                if is_idle {
-                    self.monitor.wait();
-                }
-                self.left.timeouts = self.left.timeouts.map(|left| left.saturating_sub(1));
-            }
-        }
+        let lists = heap::of(&self.parts) + heap::of(&self.facts) + heap::of(&self.budget_facts);
+        let memos = self.ids.bytes() + self.monitor_steps.bytes() + self.condition_steps.bytes();
+        self.monitors.bytes() + self.conditions.bytes() + memos + lists as u64
     }
 }

@@ -1,12 +1,12 @@
 //! Interning: assigns consecutive ids to values, so that a small id can replace a large value.
 
-use alloc::{boxed::Box, vec::Vec};
-use core::hash::{BuildHasher, Hash};
+use alloc::{vec, vec::Vec};
+use core::hash::{Hash, Hasher};
 
 use coordinator_checker::State as _;
 use coordinator_protocols::num::{bounded, low_half};
 use hashbrown::HashTable;
-use rustc_hash::FxBuildHasher;
+use rustc_hash::FxHasher;
 
 use crate::heap;
 
@@ -53,10 +53,7 @@ impl<T: Eq + Hash> Interner<T> {
             return number;
         }
         let number = bounded(self.values.len());
-        // The values may hold most of a search's memory, so doubling them would overshoot its limit.
-        if self.values.len() == self.values.capacity() {
-            self.values.reserve_exact(self.values.len() / 4 + MIN_GROWTH);
-        }
+        reserve(&mut self.values, 1);
         self.values.push(value);
         self.hashes.push(hash);
         self.table.insert_unique(widened(hash), number, |id| widened(self.hashes[*id as usize]));
@@ -97,25 +94,57 @@ impl<T: Eq + Hash> Interner<T> {
     }
 }
 
-/// Numbers for lists of ids, with a count of the lists' own memory.
-pub(super) struct ListInterner(Interner<Box<[u32]>>);
+/// An [`Interner`] of lists of ids. They share one allocation, and looking one up needs none.
+pub(super) struct ListInterner {
+    items: Vec<u32>,
+    /// The start of each list, and the end of the last.
+    starts: Vec<u32>,
+    /// The hash and the id of each list.
+    table: HashTable<(u32, u32)>,
+}
 
 impl ListInterner {
+    /// The id of the empty list.
+    pub(super) const EMPTY: u32 = 0;
+
     pub(super) fn new() -> Self {
-        Self(Interner::new())
+        let mut lists = Self { items: Vec::new(), starts: vec![0], table: HashTable::new() };
+        lists.number(&[]);
+        lists
     }
 
     /// See [`Interner::number`].
-    pub(super) fn number(&mut self, list: Box<[u32]>) -> u32 {
-        self.0.number_owning(list, |list| heap::block(size_of_val(&**list)))
+    pub(super) fn number(&mut self, list: &[u32]) -> u32 {
+        let hash = hash(&list);
+        let is_same = |it: &(u32, u32)| it.0 == hash && self.value(it.1).iter().eq(list);
+        if let Some((_, number)) = self.table.find(widened(hash), is_same) {
+            return *number;
+        }
+
+        let number = bounded(self.starts.len() - 1);
+        reserve(&mut self.items, list.len());
+        self.items.extend_from_slice(list);
+        reserve(&mut self.starts, 1);
+        self.starts.push(bounded(self.items.len()));
+        self.table.insert_unique(widened(hash), (hash, number), |it| widened(it.0));
+        number
     }
 
     pub(super) fn value(&self, number: u32) -> &[u32] {
-        self.0.value(number)
+        let number = number as usize;
+        &self.items[self.starts[number] as usize..self.starts[number + 1] as usize]
     }
 
     pub(super) fn bytes(&self) -> u64 {
-        self.0.bytes()
+        (heap::of(&self.items) + heap::of(&self.starts)) as u64 + peak_bytes(&self.table)
+    }
+}
+
+/// Makes room for more values. They may hold most of a search's memory, so doubling them would
+/// overshoot its limit.
+fn reserve<T>(values: &mut Vec<T>, more: usize) {
+    if values.len() + more > values.capacity() {
+        values.reserve_exact(values.len() / 4 + more + MIN_GROWTH);
     }
 }
 
@@ -128,6 +157,7 @@ impl Memo {
         Self(HashTable::new())
     }
 
+    #[inline]
     pub(in crate::explore) fn get(&self, key: [u32; 3]) -> Option<u32> {
         self.0.find(key.hash64(), |it| it.0 == key).map(|it| it.1)
     }
@@ -151,7 +181,9 @@ fn peak_bytes<T>(table: &HashTable<T>) -> u64 {
 }
 
 fn hash<T: Hash>(value: &T) -> u32 {
-    low_half(FxBuildHasher.hash_one(value))
+    let mut hasher = FxHasher::default();
+    value.hash(&mut hasher);
+    low_half(hasher.finish())
 }
 
 /// Fills both halves of a hash, because the table reads its lowest and its highest bits.
@@ -174,6 +206,16 @@ mod tests {
             }
         }
         assert_eq!(names.value(7), "7");
+    }
+
+    #[test]
+    fn equal_lists_have_one_number() {
+        let mut lists = ListInterner::new();
+        let list = |length: u32| (0..length).collect::<Vec<_>>();
+        for length in (0..100).chain(0..100) {
+            assert_eq!(lists.number(&list(length)), length);
+            assert_eq!(lists.value(length), list(length));
+        }
     }
 
     #[test]

@@ -100,7 +100,7 @@ impl Schedules {
 
     /// Returns the running processes, or groups, that are in doubt.
     fn in_doubt(&self, state: &Row) -> ProcessSet {
-        let monitor = &self.rest(state).monitor;
+        let monitor = self.environments.monitor(state[REST]);
         if let Some(leadership) = monitor.leadership(&self.setup) {
             return leadership.in_doubt(&self.setup, |id| self.is_up(state, id));
         }
@@ -213,9 +213,9 @@ mod tests {
             // Timeouts are rare, or every run would abort before the votes.
             let random = CRC.checksum(&turn.to_le_bytes()) as usize;
             let mut next = Vec::new();
-            model.every_successor(state, &mut |step, after| {
+            model.every_successor(&state, &mut |_, step, after| {
                 let weight = if matches!(step, ScheduleStep::Fire(..)) { 1 } else { 8 };
-                next.extend([after].repeat(weight));
+                next.extend([*after].repeat(weight));
             });
             let is_over = next.is_empty() || turn.is_multiple_of(100);
             state = if is_over { model.initial } else { next[random % next.len()] };

@@ -110,6 +110,12 @@ impl<const W: usize> Packed<W> {
         }
     }
 
+    /// Returns whether a state shows the goal by itself, without a backward pass.
+    pub(in crate::explore) fn is_at_goal(&self, state: &[u32; W]) -> bool {
+        !self.0.target.is_about_blocking()
+            && self.0.reaches_goal_with(&unpacked(state), ProcessSet::EMPTY)
+    }
+
     /// See [`Schedules::obligations`].
     pub(in crate::explore) fn obligations(&self, state: &[u32; W]) -> Obligations {
         self.0.obligations(&unpacked(state))
@@ -155,8 +161,9 @@ impl Schedules {
             _ => None,
         };
         process.map_or(0, |id| {
-            let wait = |row, _| self.reacted(row, id, Stimulus::Wait, None, EnvironmentStep::None);
-            node(&(0..2).fold(*row, wait), id)
+            let mut row = *row;
+            (0..2).for_each(|_| self.react(&mut row, id, Stimulus::Wait, EnvironmentStep::None));
+            node(&row, id)
         })
     }
 }
@@ -187,10 +194,10 @@ impl<const W: usize> Model for Packed<W> {
             .filter(|(fault, at)| self.0.place(fault, &row) == *at);
         let left_out: Vec<ScheduleStep> = left_out.map(|(fault, _)| fault).collect();
 
-        self.0.every_successor(row, &mut |step, after| {
-            if !left_out.contains(&without_flush(step)) {
+        self.0.every_successor(&row, &mut |_, step, after| {
+            if left_out.is_empty() || !left_out.contains(&without_flush(step)) {
                 let (is_exact, served) = (after[INEXACT] == 0, after[SERVED]);
-                found(Move { step, is_exact, served }, packed(&after));
+                found(Move { step, is_exact, served }, packed(after));
             }
         });
     }
@@ -204,10 +211,7 @@ impl<const W: usize> Model for Packed<W> {
         if self.0.target.is_about_blocking() {
             return Vec::new();
         }
-        alloc::vec![Invariant {
-            name: "goal",
-            holds: |model, state| !model.0.reaches_goal_with(&unpacked(&state), ProcessSet::EMPTY),
-        }]
+        alloc::vec![Invariant { name: "goal", holds: |model, state| !model.is_at_goal(&state) }]
     }
 
     fn describe(&self, state: Self::State) -> String {

@@ -5,7 +5,7 @@ use alloc::{rc::Rc, vec::Vec};
 use core::cell::RefCell;
 
 use coordinator_protocols::protocol::{
-    Names, ProcessId, ProcessSet, Setup, Status, Work, WorkOutcome,
+    Names, Positions, ProcessId, ProcessSet, Setup, Status, Work, WorkOutcome,
 };
 
 use super::repeated_records::CappedLog;
@@ -128,7 +128,7 @@ pub(in crate::explore) struct Reaction {
     /// The observable events.
     pub(in crate::explore) events: Vec<Event>,
     /// The parts of a Lab program that ran.
-    pub(in crate::explore) reached: Reached,
+    pub(in crate::explore) reached: Positions,
 }
 
 /// The state of all processes when the transaction has just begun.

@@ -5,8 +5,8 @@ use alloc::{rc::Rc, vec::Vec};
 use core::cell::RefCell;
 
 use coordinator_protocols::protocol::{
-    Context, Effect, Input, Names, Outbox, OutcomeStatus, ProcessId, ProcessSet, RefusalsLeft,
-    Runnable, Setup, Work, WorkOutcome,
+    Context, Effect, Input, Names, Outbox, OutcomeStatus, Positions, ProcessId, ProcessSet,
+    RefusalsLeft, Runnable, Setup, Status, Work, WorkOutcome,
 };
 
 use super::{
@@ -159,9 +159,6 @@ impl<P: Runnable> ProcessesOf<P> {
             running.cap_attempts(&self.horizons);
             running.timers.sort_unstable();
         }
-        if self.compacts {
-            local.node.log.compact();
-        }
 
         let records = size_of_val(local.node.log.records())
             + local.node.running.as_ref().map_or(0, |it| size_of_val(&*it.work));
@@ -197,12 +194,12 @@ impl<P: Runnable> ProcessesOf<P> {
     }
 
     /// Returns the parts of a Lab program that a stimulus executes.
-    fn reached_by(&self, cx: Context<'_, P>, node: u32, stimulus: Stimulus) -> Reached {
+    fn reached_by(&self, cx: Context<'_, P>, node: u32, stimulus: Stimulus) -> Positions {
         let node = &self.nodes.value(node).node;
         let input = match (stimulus, &node.running) {
             _ if cx.setup.program.is_none() => None,
             (Stimulus::Restart, None) => {
-                return program::reached(P::reached_by_boot(cx, node.log.records()));
+                return P::reached_by_boot(cx, node.log.records());
             }
             (Stimulus::Receive(envelope), Some(_)) => {
                 let Envelope { from, message, .. } = self.envelopes.value(envelope).clone();
@@ -216,11 +213,27 @@ impl<P: Runnable> ProcessesOf<P> {
             _ => None,
         };
         match (input, &node.running) {
-            (Some(input), Some(running)) => {
-                program::reached(P::reached_by_step(cx, &running.state, &input))
-            }
-            _ => Reached::new(),
+            (Some(input), Some(running)) => P::reached_by_step(cx, &running.state, &input),
+            _ => Positions::new(),
         }
+    }
+
+    /// Returns whether the handler of a message leaves the state as it is, and has no effect.
+    fn has_idle_handler(&self, cx: Context<'_, P>, node: u32, envelope: u32) -> bool {
+        let Some(running) = &self.nodes.value(node).node.running else { return false };
+        let Envelope { from, message, .. } = self.envelopes.value(envelope).clone();
+        let (mut state, mut out) = (running.state.clone(), Outbox::default());
+        P::step(cx, &mut state, Input::Message { from, message }, &mut out);
+        out.drain().next().is_none() && state == running.state
+    }
+
+    /// Returns whether a stimulus is a message that a Lab program ignores, as most are in a table.
+    /// A process that has not started, or is in a state called RECOVERING, would still show its state.
+    fn is_ignored_by_lab(&self, cx: Context<'_, P>, node: u32, stimulus: Stimulus) -> bool {
+        cx.setup.lab().is_some()
+            && cx.setup.last_reader() != Some(cx.me)
+            && self.nodes.value(node).node.status.state != Status::RECOVERING
+            && stimulus.message().is_some_and(|it| self.has_idle_handler(cx, node, it))
     }
 }
 
@@ -263,11 +276,17 @@ impl<P: Runnable> Processes for ProcessesOf<P> {
         node: u32,
         mut stimulus: Stimulus,
     ) -> Option<Reaction> {
+        let cx = Context::new(setup, id);
+        if self.is_ignored_by_lab(cx, node, stimulus) {
+            let reached = self.reached_by(cx, node, stimulus);
+            return Some(Reaction { node, sent: Vec::new(), events: Vec::new(), reached });
+        }
+
         let mut local = self.nodes.value(node).clone();
         if let Stimulus::Finish(work, outcome) = &mut stimulus {
             *outcome = local.finish(*work, *outcome);
         }
-        let reached = self.reached_by(Context::new(setup, id), node, stimulus);
+        let reached = self.reached_by(cx, node, stimulus);
 
         let (mut events, mut sent) = (Vec::new(), Vec::new());
         if stimulus == Stimulus::Wait {
@@ -296,26 +315,22 @@ impl<P: Runnable> Processes for ProcessesOf<P> {
             if local.is_paused && !setup.is_built_in() {
                 self.has_split_broadcast |= splits_broadcast(&events, &local.node);
             }
-            self.limit_repeats(Context::new(setup, id), &mut local);
-            if self.detail == Detail::Relevant {
-                local.forget_display(Context::new(setup, id));
+            self.limit_repeats(cx, &mut local);
+            if self.detail == Detail::Relevant && setup.is_built_in() {
+                local.forget_display(cx);
             }
         }
 
+        // The log of every known state is compact already.
+        if self.compacts && local.node.log != self.nodes.value(node).node.log {
+            local.node.log.compact();
+        }
         Some(Reaction { node: self.node_number(local), sent, events, reached })
     }
 
     fn ignores(&self, setup: &Setup, id: ProcessId, node: u32, envelope: u32) -> bool {
         // A handler of a Lab program counts as having run, even if it does nothing.
-        if setup.program.is_some() {
-            return false;
-        }
-        let Some(running) = &self.nodes.value(node).node.running else { return false };
-
-        let Envelope { from, message, .. } = self.envelopes.value(envelope).clone();
-        let (mut state, mut out) = (running.state.clone(), Outbox::default());
-        P::step(Context::new(setup, id), &mut state, Input::Message { from, message }, &mut out);
-        out.drain().next().is_none() && state == running.state
+        setup.program.is_none() && self.has_idle_handler(Context::new(setup, id), node, envelope)
     }
 
     fn is_obsolete(&self, node: u32, envelope: u32) -> bool {

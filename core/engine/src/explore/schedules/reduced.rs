@@ -14,7 +14,10 @@ use alloc::{rc::Rc, vec::Vec};
 use coordinator_protocols::protocol::{ProcessId, ProcessSet};
 
 use super::{
-    FIRST, NETWORK, Row, Schedules, environment::EnvironmentStep, node, timing::TimerRule,
+    FIRST, NETWORK, Row, Schedules,
+    conditions::{Conditions, EnvironmentStep},
+    node,
+    timing::TimerRule,
 };
 use crate::explore::reduction::{Future, Tables};
 
@@ -29,94 +32,112 @@ pub(in crate::explore) enum Reduction {
 }
 
 impl Schedules {
-    /// Returns the state that represents `state` in the reduced model.
-    pub(super) fn reduced(&mut self, mut state: Row) -> Row {
-        match &self.recipe.reduction {
-            Reduction::None => return state,
-            Reduction::Undeliverable => {}
-            Reduction::Tables(tables) => {
-                let futures = self.restarting(&state);
-                for id in self.setup.ids() {
-                    let node = tables.representative(id, node(&state, id), future(futures, id));
-                    state[FIRST + id.index()] = self.transitions.cached(node);
-                }
+    /// Replaces a state with the one that represents it in the reduced model.
+    pub(super) fn reduce(&mut self, state: &mut Row) {
+        if matches!(self.recipe.reduction, Reduction::None) {
+            return;
+        }
+
+        let fates = self.fates(state);
+        if let Reduction::Tables(tables) = &self.recipe.reduction {
+            for id in self.setup.ids() {
+                let node = tables.representative(id, node(state, id), fates.future(id));
+                state[FIRST + id.index()] = self.transitions.cached(node);
             }
         }
 
-        let (gone, restarting) = (self.gone(&state), self.restarting(&state));
-        let rest = self.rest(&state);
+        let rest = self.rest(state);
         if !rest.lost.is_empty() || !rest.crashed.is_empty() {
-            state = self.turned(state, EnvironmentStep::Forget(gone), None);
+            self.turn(state, EnvironmentStep::Forget(fates.gone));
         }
 
+        if self.has_no_junk(&fates, state) {
+            return;
+        }
+
+        let (mut kept, rest) = (core::mem::take(&mut self.next_flights), self.rest(state));
         let flights = self.networks.value(state[NETWORK]);
         let mut keeps_one = self.tracks_overdue_timers();
-        let mut stays = |it: &u32| {
-            !self.is_junk(&state, *it, gone, restarting) || core::mem::take(&mut keeps_one)
-        };
-        if let Some(first) = flights.iter().position(|it| !stays(it)) {
-            let later = flights[first + 1..].iter().filter(|it| stays(it));
-            let kept = flights[..first].iter().chain(later).copied().collect();
-            state[NETWORK] = self.networks.number(kept);
+        kept.clear();
+        kept.extend(flights.iter().filter(|envelope| {
+            !self.is_junk(state, rest, **envelope, &fates) || core::mem::take(&mut keeps_one)
+        }));
+        if kept.len() < flights.len() {
+            state[NETWORK] = self.networks.number(&kept);
         }
+        self.next_flights = kept;
+    }
 
-        state
+    /// Returns `true` only if no message can be junk, without looking at them.
+    fn has_no_junk(&self, fates: &Fates, state: &Row) -> bool {
+        let rest = self.rest(state);
+        let keeps_deliverable = match self.recipe.reduction {
+            Reduction::Tables(_) => {
+                self.timer_rule == TimerRule::Awaited && (fates.may_halt || rest.may_lose_any())
+            }
+            Reduction::None | Reduction::Undeliverable => !self.is_replicated,
+        };
+        keeps_deliverable && fates.gone.is_empty() && rest.cuts.is_empty()
     }
 
     /// Returns the messages that may be in flight in a real run although the reduced state lacks
     /// them.
     pub(super) fn discarded(&self, state: &Row) -> Vec<u32> {
-        let (gone, restarting) = (self.gone(state), self.restarting(state));
-        let flights = self.networks.value(state[NETWORK]);
+        let (fates, flights) = (self.fates(state), self.networks.value(state[NETWORK]));
         let is_reduced = !matches!(self.recipe.reduction, Reduction::None);
         let all = self.transitions.envelopes().filter(|it| is_reduced && !flights.contains(it));
-        all.filter(|it| self.is_junk(state, *it, gone, restarting)).collect()
+        all.filter(|it| self.is_junk(state, self.rest(state), *it, &fates)).collect()
     }
 
-    fn is_junk(
-        &self,
-        state: &Row,
-        envelope: u32,
-        gone: ProcessSet,
-        restarting: ProcessSet,
-    ) -> bool {
-        let ((from, to), rest) = (self.transitions.ends(envelope), self.rest(state));
-        if rest.is_undeliverable(gone, from, to) {
+    #[expect(clippy::inline_always, reason = "it runs for each message of each successor")]
+    #[inline(always)]
+    fn is_junk(&self, state: &Row, rest: &Conditions, envelope: u32, fates: &Fates) -> bool {
+        let (from, to) = self.transitions.ends(envelope);
+        if rest.is_undeliverable(fates.gone, from, to) {
             return true;
         }
 
         let Reduction::Tables(tables) = &self.recipe.reduction else {
             // Replicas have no tables. Their timers do not depend on what was lost.
-            return self.setup.is_replicated()
-                && !restarting.contains(to)
+            return self.is_replicated
+                && fates.future(to) == Future::NeverRestarts
                 && self.transitions.processes.borrow().is_obsolete(node(state, to), envelope);
         };
+
         // Timers that await a process also react to the loss or arrival of a message that its
         // receiver ignores.
         let affects_timers = self.timer_rule == TimerRule::Awaited
-            && (!self.is_up(state, to) || rest.may_record_loss(from, to));
-        !affects_timers && tables.is_dead(to, node(state, to), future(restarting, to), envelope)
+            && (fates.may_halt || !self.is_up(state, to) || rest.may_record_loss(from, to));
+        !affects_timers && tables.is_dead(to, node(state, to), fates.future(to), envelope)
     }
 
-    /// Returns the processes that are down and cannot restart.
-    fn gone(&self, state: &Row) -> ProcessSet {
-        let is_final = self.rest(state).left.recoveries == 0;
-        self.setup.ids().filter(|id| is_final && !self.is_up(state, *id)).collect()
-    }
-
-    /// Returns the processes that the remaining budget allows to restart.
-    fn restarting(&self, state: &Row) -> ProcessSet {
-        let left = &self.rest(state).left;
-        if left.recoveries == 0 {
-            return ProcessSet::EMPTY;
-        }
-        let halts = left.halts();
-        self.setup.ids().filter(|id| halts || !self.is_up(state, *id)).collect()
+    fn fates(&self, state: &Row) -> Fates {
+        let is_down = |id: &ProcessId| !self.is_up(state, *id);
+        let down = self.setup.ids().filter(is_down).fold(0_u32, |set, id| set | 1 << id.0);
+        let may_halt = self.budget_facts(state).halts;
+        let (gone, restarting) = match self.rest(state).left.recoveries {
+            0 => (down, 0),
+            _ if may_halt => (0, u32::MAX),
+            _ => (0, down),
+        };
+        Fates { gone: ProcessSet::from_bits(gone.into()), restarting, may_halt }
     }
 }
 
-const fn future(restarting: ProcessSet, id: ProcessId) -> Future {
-    if restarting.contains(id) { Future::MayRestart } else { Future::NeverRestarts }
+/// What the remaining budget allows to happen to the processes of a state.
+struct Fates {
+    /// The processes that are down and cannot restart.
+    gone: ProcessSet,
+    /// A bit for each process that may restart.
+    restarting: u32,
+    /// Whether a process may still stop.
+    may_halt: bool,
+}
+
+impl Fates {
+    const fn future(&self, id: ProcessId) -> Future {
+        if self.restarting >> id.0 & 1 == 1 { Future::MayRestart } else { Future::NeverRestarts }
+    }
 }
 
 #[cfg(test)]
@@ -145,7 +166,7 @@ mod tests {
         let (mut seen, mut open) = (BTreeSet::new(), vec![model.initial]);
         while let Some(state) = open.pop() {
             if seen.insert(state) {
-                model.every_successor(state, &mut |_, after| open.push(after));
+                model.every_successor(&state, &mut |_, _, after| open.push(*after));
             }
         }
         let describe = |state: &Row, id| match model.node(state, id) {

@@ -18,7 +18,7 @@ impl StateView for Searched<'_> {
     }
 
     fn monitor(&self) -> &Monitor {
-        &self.schedules.rest(self.state).monitor
+        self.schedules.environments.monitor(self.state[REST])
     }
 
     fn own_status(&self, id: ProcessId) -> Option<&Status> {

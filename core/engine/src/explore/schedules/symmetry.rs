@@ -1,7 +1,7 @@
 //! Symmetry reduction, which merges states that differ only in the names of equivalent
 //! participants.
 
-use alloc::{boxed::Box, vec, vec::Vec};
+use alloc::{vec, vec::Vec};
 
 use coordinator_protocols::{
     num::bounded,
@@ -127,7 +127,7 @@ impl Schedules {
         let renamed = envelopes.map(|it| self.transitions.renamed_envelope(*it, names));
         let mut envelopes: Vec<u32> = renamed.collect();
         envelopes.sort_unstable();
-        let renamed = self.networks.number(Box::from(envelopes));
+        let renamed = self.networks.number(&envelopes);
         self.symmetry.networks.insert(key, renamed)
     }
 
@@ -136,8 +136,7 @@ impl Schedules {
         if let Some(known) = self.symmetry.rests.get(key) {
             return known;
         }
-        let renamed =
-            self.environments.renamed(&self.setup, number, &self.symmetry.renamings[place]);
+        let renamed = self.environments.renamed(number, &self.symmetry.renamings[place]);
         self.symmetry.rests.insert(key, renamed)
     }
 }

@@ -26,8 +26,10 @@ use coordinator_protocols::protocol::{ProcessId, ProcessSet};
 use coordinator_workflow::Interruption;
 
 use super::{
-    MAX_COPIES, NETWORK, Row, Schedules,
-    environment::{EnvironmentStep, EnvironmentTable},
+    FIRST, MAX_COPIES, NETWORK, Row, Schedules,
+    conditions::EnvironmentStep,
+    environment::EnvironmentTable,
+    interner::ListInterner,
     node,
     processes::{Activity, Stimulus},
 };
@@ -103,7 +105,7 @@ impl Schedules {
 
         let mut later = *state;
         for id in self.setup.ids() {
-            later = self.reacted(later, id, Stimulus::Tick, None, EnvironmentStep::None);
+            self.react(&mut later, id, Stimulus::Tick, EnvironmentStep::None);
         }
         (later != *state).then_some(later)
     }
@@ -140,7 +142,7 @@ impl Schedules {
         flights: &[u32],
     ) -> bool {
         if self.timer_rule != TimerRule::Awaited
-            || !self.query.orders_timeouts(&self.setup, &self.rest(state).left)
+            || !self.budget_facts(state).orders_timeouts
             || self.is_justified(state, id, kind, flights)
         {
             return false;
@@ -160,9 +162,15 @@ impl Schedules {
     /// Returns whether a timeout leaves an idle process in the same state, with the same timer
     /// awaiting the same processes.
     fn is_retry(&mut self, state: &Row, id: ProcessId, kind: u8) -> bool {
-        let mut after = self.reacted(*state, id, Stimulus::Fire(kind), None, EnvironmentStep::None);
-        while self.node(&after, id).activity != Activity::Idle {
-            after = self.reacted(after, id, Stimulus::Advance, None, EnvironmentStep::None);
+        let mut place = self.reaction(state, id, Stimulus::Fire(kind));
+        let mut after = *state;
+        loop {
+            after[FIRST + id.index()] = self.transitions.change(place).node;
+            self.forget_repeats(&mut after, ProcessSet::one(id));
+            if self.activity(&after, id) == Activity::Idle {
+                break;
+            }
+            place = self.reaction(&after, id, Stimulus::Advance);
         }
 
         let (old, new) = (self.node(state, id), self.node(&after, id));
@@ -188,7 +196,7 @@ impl Schedules {
 
     /// Returns whether no message is in flight and no process has work or effects pending.
     pub(super) fn is_idle(&self, state: &Row) -> bool {
-        self.networks.value(state[NETWORK]).is_empty() && self.is_quiet(state, &[])
+        state[NETWORK] == ListInterner::EMPTY && self.is_quiet(state, &[])
     }
 
     /// Returns whether this pass relies on the `awaits` of a user's protocol, and so proves
@@ -201,7 +209,7 @@ impl Schedules {
     /// as far as possible.
     pub(in crate::explore) fn ignore_awaits(&mut self) {
         self.timer_rule = TimerRule::Overdue;
-        self.environments = EnvironmentTable::new(self.timer_rule);
+        self.environments = EnvironmentTable::new(&self.setup, &self.query, self.timer_rule);
         self.symmetry.forget_environments();
         self.set_cap(MAX_COPIES);
     }
@@ -227,12 +235,11 @@ impl Schedules {
     }
 
     /// Marks every armed timer as overdue if the system is idle.
-    pub(super) fn with_overdue_timers(&mut self, mut state: Row) -> Row {
-        if self.timer_rule == TimerRule::Overdue && self.is_idle(&state) {
+    pub(super) fn mark_overdue_timers(&mut self, state: &mut Row) {
+        if self.timer_rule == TimerRule::Overdue && self.is_idle(state) {
             for id in self.setup.ids() {
-                state = self.reacted(state, id, Stimulus::Wait, None, EnvironmentStep::None);
+                self.react(state, id, Stimulus::Wait, EnvironmentStep::None);
             }
         }
-        state
     }
 }

@@ -19,11 +19,6 @@ use coordinator_protocols::{
 use super::{Row, Schedules, timing::TimerRule};
 
 impl Schedules {
-    /// Returns whether the processes are replicas.
-    pub(in crate::explore) fn is_replicated(&self) -> bool {
-        self.setup.is_replicated()
-    }
-
     /// Returns whether a restart or a heal may occur now.
     pub(super) fn may_repair(&self, state: &Row) -> bool {
         !self.takes_turns || self.timer_rule != TimerRule::Idle || self.is_idle(state)

@@ -14,9 +14,9 @@
 
 use coordinator_protocols::protocol::{ProcessId, ProcessSet};
 
-use super::environment::EnvironmentState;
+use super::conditions::Conditions;
 
-impl EnvironmentState {
+impl Conditions {
     /// Returns whether a message can never arrive. `gone` holds the processes that are down and
     /// cannot restart.
     pub(super) fn is_undeliverable(
@@ -26,7 +26,10 @@ impl EnvironmentState {
         to: ProcessId,
     ) -> bool {
         gone.contains(to)
-            || (self.left.heals == 0 && !self.connects(from, to) && !self.connects(to, from))
+            || (!self.cuts.is_empty()
+                && self.left.heals == 0
+                && !self.connects(from, to)
+                && !self.connects(to, from))
     }
 
     /// Returns whether a recorded loss between two processes can no longer affect a timer.
@@ -35,12 +38,13 @@ impl EnvironmentState {
     }
 
     /// Returns whether a loss from `from` to `to` is recorded, or could be later, given that `to`
-    /// is up now.
+    /// is up and that no process can stop any more.
     pub(super) fn may_record_loss(&self, from: ProcessId, to: ProcessId) -> bool {
-        self.left.losses > 0
-            || self.left.cuts > 0
-            || !self.connects(from, to)
-            || self.lost.contains(&(from, to))
-            || self.left.halts()
+        self.may_lose_any() || !self.connects(from, to) || self.lost.contains(&(from, to))
+    }
+
+    /// Returns whether the budget allows a fault that loses any message.
+    pub(super) const fn may_lose_any(&self) -> bool {
+        self.left.losses > 0 || self.left.cuts > 0
     }
 }
