@@ -102,6 +102,13 @@ pub enum TourError {
     Scene(usize, TaskError),
 }
 
+impl Task {
+    /// Returns a checksum of the question, which [`Tour::checksum`] leaves out.
+    pub fn question_checksum(&self) -> u32 {
+        link_code::checksum(&self.question)
+    }
+}
+
 impl Tour {
     /// Creates a tour of one task.
     pub fn of_task(title: &str, text: String, task: Task) -> Self {

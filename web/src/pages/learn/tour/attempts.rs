@@ -24,12 +24,19 @@ thread_local! {
 
 /// Returns the key of the task in a scene. It stays the same if the lecturer corrects a text, or
 /// adds a scene without a goal. The attempts at a task link are stored under its code.
+///
+/// Two assignments may differ only in a question, so that has a checksum of its own after a `?`.
 pub(super) fn key(opened: &Opened, scene: usize) -> String {
     if opened.code.starts_with(TASK_VERSION) {
         return format!("#{}", opened.code);
     }
     let earlier = opened.tour.tasks().filter(|(index, _)| *index < scene).count();
-    format!("#tour/{:08x}/{}", opened.tour.checksum(), earlier + 1)
+    let key = format!("#tour/{:08x}/{}", opened.tour.checksum(), earlier + 1);
+    let own = opened.tour.tasks().nth(earlier).filter(|(_, task)| !task.question.is_empty());
+    match own {
+        Some((_, task)) => format!("{key}?{:08x}", task.question_checksum()),
+        None => key,
+    }
 }
 
 /// Returns the attempt at each task of a tour.
@@ -44,9 +51,10 @@ pub(super) fn in_tab(task: &str) -> Option<Answer> {
 
 /// Returns the attempt with which a task opens, which may be empty.
 pub(super) fn saved(task: &str) -> Answer {
-    let stored = || Some(parse(&find(&storage::read(TASK_ATTEMPTS)?, task)?));
-    let own = || in_tab(task);
-    if IS_AHEAD.get() { own().or_else(stored) } else { stored().or_else(own) }.unwrap_or_default()
+    let (own, stored) = (IN_TAB.with_borrow(String::clone), storage::read(TASK_ATTEMPTS));
+    let stored = stored.unwrap_or_default();
+    let lines = if IS_AHEAD.get() { [own, stored] } else { [stored, own] }.join("\n");
+    find(&lines, task).or_else(|| find_similar(&lines, task)).map_or_default(|value| parse(&value))
 }
 
 /// Saves an attempt, and returns whether it will outlive this tab.
@@ -91,6 +99,14 @@ fn find(lines: &str, task: &str) -> Option<String> {
     lines.lines().find_map(|line| Some(line.strip_prefix(task)?.strip_prefix(' ')?.to_owned()))
 }
 
+/// Returns the latest attempt at a task with another question, which may be this one before a
+/// correction.
+fn find_similar(lines: &str, task: &str) -> Option<String> {
+    let mut attempts = lines.lines().filter_map(|line| line.split_once(' '));
+    let similar = attempts.find(|(key, _)| key.split('?').next() == task.split('?').next());
+    similar.map(|(_, value)| value.to_owned())
+}
+
 /// Returns the lines with a new attempt at the top.
 fn with(lines: &str, task: &str, code: &str) -> String {
     let new = format!("{task} {code}");
@@ -109,6 +125,16 @@ mod tests {
             let lines = with("", "#1", &text(&answer));
             assert_eq!(parse(&find(&lines, "#1").unwrap()), answer);
         }
+    }
+
+    #[test]
+    fn another_question_starts_from_an_attempt_and_does_not_replace_it() {
+        let lines = with("", "#tour/a/1?q", "first");
+        assert_eq!(find_similar(&lines, "#tour/a/1?r").as_deref(), Some("first"));
+        assert_eq!(find_similar(&lines, "#tour/a/2?q"), None);
+
+        let lines = with(&lines, "#tour/a/1?r", "second");
+        assert_eq!(find(&lines, "#tour/a/1?q").as_deref(), Some("first"));
     }
 
     #[test]
