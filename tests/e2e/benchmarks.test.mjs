@@ -209,6 +209,8 @@ suite('the benchmarks', (test) => {
     const editStage = await measure.stageTimer(page, url);
     assertAnswer(await editStage(), /^A check failed\./);
 
+    assertAnswer(await measure.timeFullCheck(page, url, '2pc-linear'), /^No property is violated/);
+
     const editDesign = await measure.designTimer(page, url, 'outbox');
     assertAnswer(await editDesign('written'), /holds?/i);
     assertAnswer(await editDesign('final'), /Both rules hold/);

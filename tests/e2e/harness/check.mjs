@@ -50,11 +50,19 @@ export const limitFullCheck = (page) =>
     const usual = [128, 8, 0, 0];
     const limited = [128, 8, 1, 100, 0];
 
+    let first;
     const post = Worker.prototype.postMessage;
     Worker.prototype.postMessage = function (message) {
       if (String(message.body?.slice(-usual.length)) !== String(usual)) return post.call(this, message);
 
-      Worker.prototype.postMessage = post;
+      // The requests of one check all have its link, and a smaller case has another.
+      const link = new TextDecoder()
+        .decode(message.body)
+        .match(/[\w-]{16,}/)[0]
+        .slice(-15);
+      first ??= link;
+      if (link !== first) return post.call(this, message);
+
       const body = Uint8Array.of(...message.body.slice(0, -usual.length), ...limited);
       return post.call(this, { ...message, body });
     };

@@ -149,14 +149,13 @@ export async function systemTimers(page, url) {
 }
 
 /**
- * Opens Play and loads the worker. Returns a function that chooses a family, opens the tab "Is it safe?", and times its
- * first answer and both final ones. The page keeps its results, so each family can be timed only once.
+ * Opens Play and loads its code. Returns a function that chooses a family, opens the tab "Is it safe?", and times its
+ * first answer and both final ones.
  * @param {Page} page
  * @param {string} url
  * @returns {Promise<(name: string) => Promise<{ first: number, final: number }>>}
  */
 export async function safetyTimer(page, url) {
-  // This variant shares no search with any family's default.
   await page.goto(`${url}#/play/2pc-presumed-abort@0/2`);
   await page.locator('.safety-question.is-final').nth(1).waitFor();
   await page.evaluate(definePaintedWhen);
@@ -515,6 +514,19 @@ export async function stageTimer(page, url) {
 
   const verdict = { selector: '.verdict .answer', isReplaced: true, submit: 'form:has(+ .verdict) button.primary' };
   return () => timeKey(page, 'x', verdict);
+}
+
+/**
+ * Opens a template in the Lab, and times its full check. The time includes the start of the workers.
+ * @param {Page} page
+ * @param {string} url
+ * @param {string} id
+ */
+export async function timeFullCheck(page, url, id) {
+  await page.goto(`${url}lab.html#/lab/${id}`);
+  await caretAfter(page, 'protocol "');
+  const verdict = { selector: '.verdict .answer', isReplaced: true, submit: 'form:has(+ .verdict) button.primary' };
+  return timeKey(page, 'x', verdict);
 }
 
 /**

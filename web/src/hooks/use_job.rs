@@ -1,19 +1,28 @@
 //! Starts, stops and abandons the jobs of workers and of the sandbox.
 
+mod spread;
+
 use std::{
     cell::RefCell,
     rc::{Rc, Weak},
 };
 
-use coordinator_worker::messages::{AnyReply, AnyRequest, Reply, Request, Ticket};
+use coordinator_engine::explore::Scope;
+use coordinator_worker::messages::{
+    AnyReply, AnyRequest, Reply, Request, Ticket, request::SearchRequest,
+};
 use gloo_timers::callback::Timeout;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 use crate::{
-    platform::{runner::Monitor, worker::WorkerHandle},
+    platform::{
+        runner::Monitor,
+        worker::{WorkerHandle, pool},
+    },
     run::model::job::{Job, News},
 };
+use spread::Spread;
 
 /// The idle time after typing before a source is checked.
 pub(crate) const REST_MS: u32 = 250;
@@ -22,6 +31,8 @@ pub(crate) const REST_MS: u32 = 250;
 enum Running {
     /// The worker, and the ticket of its request.
     Worker(WorkerHandle, Ticket),
+    /// A full check, while its searches run on a pool.
+    Spread(Rc<Spread>),
     Sandbox(Monitor),
 }
 
@@ -50,7 +61,20 @@ impl PartialEq for LongJob {
 impl LongJob {
     /// Starts a job, cancelling any job in progress.
     pub(crate) fn start<R: Request>(&self, request: R, answered: impl Fn(Reply<R>) + 'static) {
-        self.send(&request.into(), Callback::from(move |reply: AnyReply| answered(reply.decode())));
+        self.route(request.into(), Callback::from(move |reply: AnyReply| answered(reply.decode())));
+    }
+
+    /// Sends a full check to a pool if there are several cores, and any other request to one worker.
+    fn route(&self, request: AnyRequest, answered: Callback<AnyReply>) {
+        match request {
+            AnyRequest::Search(SearchRequest::Check(check))
+                if check.settings.scope == Scope::Full && pool::cores() > 1 =>
+            {
+                let spread = Spread::start(check, Rc::downgrade(&self.0), answered);
+                drop(self.0.replace(Some(Running::Spread(spread))));
+            }
+            request => self.send(&request, answered),
+        }
     }
 
     fn send(&self, request: &AnyRequest, answered: Callback<AnyReply>) {
@@ -94,6 +118,7 @@ impl LongJob {
     pub(crate) fn stop(&self) -> bool {
         let has_started = match &*self.0.borrow() {
             Some(Running::Worker(worker, ticket)) => worker.stop(*ticket),
+            Some(Running::Spread(spread)) => spread.stop(),
             Some(Running::Sandbox(_)) | None => true,
         };
         if !has_started {

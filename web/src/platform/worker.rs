@@ -2,7 +2,7 @@
 //! dropped.
 //!
 //! A search has a worker of its own. That of a design has no slices, so it is stopped by ending the
-//! worker. The fault matrix and batches use a pool.
+//! worker. The fault matrix, batches and the full check use a pool.
 
 mod download;
 mod indicator;

@@ -28,6 +28,7 @@ pub(crate) mod safety;
 #[cfg(test)]
 pub(crate) mod samples;
 pub(crate) mod search_state;
+pub(crate) mod spread_check;
 pub(crate) mod stake;
 mod subject;
 pub(crate) mod system;

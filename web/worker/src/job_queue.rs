@@ -1,6 +1,7 @@
 //! Answers short requests immediately and runs searches in time slices.
 
 mod check;
+mod planned;
 mod programs;
 mod work;
 
@@ -34,6 +35,7 @@ use crate::{
     saga::SagaCheck,
 };
 use check::Checking;
+use planned::{Plan, PlannedWork};
 use programs::{Judging, Weighing};
 use work::AnyWork;
 pub(crate) use work::Work;
@@ -55,6 +57,8 @@ pub struct JobQueue {
     /// The last finished cell of the fault matrix, whose safety proof also covers the other cells
     /// of its row.
     last_cell: Option<CellWork>,
+    /// The plan of the last planned search, because the next one usually belongs to it too.
+    last_plan: Option<Plan>,
 }
 
 /// A search.
@@ -144,6 +148,11 @@ impl JobQueue {
             SearchRequest::Safeguard(it) => at_once(it, safeguard::answer),
             SearchRequest::Shrink(it) => at_once(it, shrunk),
             SearchRequest::Check(it) => return self.push(ticket, Checking::new(it), now),
+            SearchRequest::Resume(it) => return self.push(ticket, Checking::resumed(it), now),
+            SearchRequest::Planned(it) => {
+                let work = PlannedWork::new(it, &mut self.last_plan);
+                return self.push(ticket, work, now);
+            }
             SearchRequest::Judge(it) => return self.push(ticket, Judging::new(it), now),
             SearchRequest::Writes(it) => return self.push(ticket, Weighing::new(it), now),
             SearchRequest::Batch(it) => return self.push(ticket, batch(&it), now),
@@ -260,8 +269,9 @@ pub(crate) fn parse_scenario(link: &str) -> Result<Scenario, String> {
     Link::parse(link).map(|link| link.scenario.for_page()).map_err(|error| error.to_string())
 }
 
+/// Rounds a duration in milliseconds down.
 #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "the cast saturates")]
-pub(crate) const fn whole_ms(duration: f64) -> u64 {
+pub const fn whole_ms(duration: f64) -> u64 {
     duration as u64
 }
 

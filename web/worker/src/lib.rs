@@ -15,7 +15,7 @@ mod job_queue;
 pub mod safeguard;
 mod serve;
 
-pub use job_queue::JobQueue;
+pub use job_queue::{JobQueue, whole_ms};
 #[cfg(feature = "saga")]
 pub use serve::serve_sagas;
 pub use serve::{serve, serve_files, serve_searches};

@@ -81,7 +81,7 @@ impl PoolHandle {
 }
 
 /// Returns the number of workers to run in parallel.
-fn cores() -> u8 {
+pub(crate) fn cores() -> u8 {
     let cores = web_sys::window().map_or(1.0, |window| window.navigator().hardware_concurrency());
     (1..=MOST_WORKERS).rev().find(|count| f64::from(*count) <= cores).unwrap_or(1)
 }

@@ -2,7 +2,7 @@
 
 use std::fmt::Debug;
 
-use coordinator_engine::explore::SearchSettings;
+use coordinator_engine::explore::{SearchSettings, SearchSummary};
 use coordinator_explain::{
     batch::{FaultRates, MachineFaults, Statistics},
     design::DesignReport,
@@ -67,6 +67,9 @@ macro_rules! requests {
 requests!(Search(SearchRequest) {
     // Each partial result has all the smaller cases that are answered so far, the smallest first.
     Check => Vec<CaseReport>, Checked;
+    // There is no result if the plan has no such search, or if `Resume` has to run it.
+    Planned => Never, Option<SearchSummary>;
+    Resume => Vec<CaseReport>, Checked;
     // The result is a sentence without an initial capital or a full stop.
     Goal => Never, String;
     SmallerCase => Never, Option<super::SmallerCase>;
@@ -125,6 +128,31 @@ pub struct Check {
     pub link: String,
     /// Fault budget, goal and limits.
     pub settings: SearchSettings,
+}
+
+/// Runs one of the searches that a full check has planned.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Planned {
+    /// The index of the search in the plan.
+    pub place: usize,
+    /// The number of workers that share the memory limit of the check.
+    pub workers: u8,
+    /// The full check.
+    pub check: Check,
+}
+
+/// Completes a full check, after other workers have run some of its [`Planned`] searches. The
+/// replies are those of [`Check`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Resume {
+    /// The results of the first searches of the plan.
+    pub finished: Vec<SearchSummary>,
+    /// The time that those searches took, in milliseconds.
+    pub passed_ms: u64,
+    /// Whether the user has stopped the check, so that nothing more is searched.
+    pub is_stopped: bool,
+    /// The full check.
+    pub check: Check,
 }
 
 /// Validates the goal of a search and describes it in words.
