@@ -1,10 +1,10 @@
-// The code for service designs is downloaded only for a run that has one.
+// The code for service designs, workflows and templates is downloaded only for a run that has one.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { openShare } from './harness/header.mjs';
 import { eventually } from './harness/patience.mjs';
-import { button, endsAs } from './harness/play.mjs';
+import { button, endsAs, fragment, slider } from './harness/play.mjs';
 import { suite } from './harness/suite.mjs';
 
 /** @typedef {import('playwright-core').Page} Page */
@@ -52,6 +52,27 @@ suite('the code for designs', (test) => {
     });
   }
 
+  for (const [name, search] of [
+    ['percolator-commit', 'Percolator primary row decides'],
+    ['workflow-parallel', 'parallel step misses'],
+  ]) {
+    test(`the library and a link open ${name}, whose code is in the same chunk`, async ({ page, open }) => {
+      const hasCompiler = watchModules(page);
+      await open('#/play/2pc-coordinator-crash@999');
+      await endsAs(page, 'Blocked');
+      await page.locator('[popovertarget=picker]').first().click();
+      await page.locator('#picker input').fill(search);
+      assert.equal(await hasCompiler(), false);
+      await page.locator(`#picker button[title="${name}"]`).first().click();
+      await eventually(async () => assert.match(await fragment(page), new RegExp(name)));
+
+      await page.reload();
+      await slider(page).waitFor();
+      assert.match(await fragment(page), new RegExp(name));
+      assert.equal(await page.getByText(/failed to load/).count(), 0);
+    });
+  }
+
   test('Undo returns to a design after the page was reloaded on a protocol run', async ({ page, open }) => {
     await open(`#/play/${DESIGN}`);
     await showsDesign(page);
@@ -89,10 +110,10 @@ suite('the code for designs', (test) => {
   });
 
   test('the page shows an error if the design compiler fails to download', async ({ page, url, expectProblem }) => {
-    expectProblem(/split_designs\.wasm|Failed to fetch/);
-    await page.route('**/split_designs.wasm', (route) => route.abort());
+    expectProblem(/split_programs\.wasm|Failed to fetch/);
+    await page.route('**/split_programs.wasm', (route) => route.abort());
     await page.goto(`${url}#/play/${DESIGN}`);
     await button(page, 'Close').click();
-    await page.getByText(/code for service designs failed to load/).waitFor();
+    await page.getByText(/code for this kind of run failed to load/).waitFor();
   });
 });

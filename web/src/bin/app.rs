@@ -27,7 +27,7 @@ fn main() {
     outside_press::cancel_beside_popovers();
     typing::apply_before_presses();
     use_theme::apply_stored();
-    chunks::register_designs(|| Box::pin(async { parts::designs().await.ok() }));
+    chunks::register_programs(|| Box::pin(async { parts::programs().await.ok() }));
     tour::register(|| Box::pin(async { parts::builder().await.ok() }));
 
     match page::mounts().as_deref() {
@@ -90,7 +90,7 @@ const SOURCE: Source = Source(
 /// fetched on demand and contains the code reachable only from that entry.
 mod parts {
     use super::{Acts, Compare, Later, tour::Builder, use_address};
-    use coordinator_web::routes::link::enable_designs;
+    use coordinator_web::routes::link::enable_programs;
     #[cfg(feature = "course")]
     use coordinator_web::{
         app::Lab,
@@ -120,8 +120,8 @@ mod parts {
         opening: (fn() -> use_address::FirstOpening, &'static Acts) =
             (use_address::open_first, Acts::ALL);
 
-        /// The language of service designs, with its search and its narrator.
-        designs: () = enable_designs();
+        /// The code that reads and runs service designs, workflows and the Lab's templates.
+        programs: () = enable_programs();
 
         /// The task builder of the Share dialog.
         builder: Builder = super::tour::builder;
@@ -131,28 +131,28 @@ mod parts {
 
         /// The page that compares runs.
         compare: () = {
-            enable_designs();
+            enable_programs();
             drop(yew::Renderer::<Compare>::new().render());
         };
 
         /// The Lab page.
         #[cfg(feature = "course")]
         lab: () = {
-            enable_designs();
+            enable_programs();
             drop(yew::Renderer::<Lab>::new().render());
         };
 
         /// Learn's interactive widgets.
         #[cfg(feature = "course")]
         learn: () = {
-            enable_designs();
+            enable_programs();
             learn::mount();
         };
 
         /// The player of tours and custom tasks.
         #[cfg(feature = "course")]
         tour: () = {
-            enable_designs();
+            enable_programs();
             learn::mount_tour(compare::scene::scene);
         };
     }

@@ -8,8 +8,8 @@ fn main() {
     panic_banner::show_on_panic();
     pending_effects::flush_on_events();
     #[cfg(in_parts)]
-    coordinator_web::platform::chunks::register_designs(|| {
-        Box::pin(async { designs().await.ok() })
+    coordinator_web::platform::chunks::register_programs(|| {
+        Box::pin(async { programs().await.ok() })
     });
 
     yew::Renderer::<Embed>::new().render();
@@ -17,8 +17,8 @@ fn main() {
 
 /// The player's only chunk. `platform/one_file.rs` names its file.
 #[cfg(in_parts)]
-#[wasm_split_helpers::wasm_split(designs, fallible)]
-fn designs() -> Result<(), wasm_split_helpers::SplitLoaderError> {
-    coordinator_web::routes::link::enable_designs();
+#[wasm_split_helpers::wasm_split(programs, fallible)]
+fn programs() -> Result<(), wasm_split_helpers::SplitLoaderError> {
+    coordinator_web::routes::link::enable_programs();
     Ok(())
 }

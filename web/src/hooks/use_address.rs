@@ -83,7 +83,7 @@ pub(crate) fn use_address(state: &UseReducerHandle<State>, opened: &str) {
     });
 
     let on_change = use_callback((), move |(): (), ()| {
-        if !routes::link::awaits_designs(&received()) {
+        if !routes::link::awaits_programs(&received()) {
             return open.emit(());
         }
 
@@ -92,7 +92,7 @@ pub(crate) fn use_address(state: &UseReducerHandle<State>, opened: &str) {
         let open = open.clone();
         let fragment = page::fragment();
         spawn_local(async move {
-            chunks::load_designs().await;
+            chunks::load_programs().await;
             if page::fragment() == fragment {
                 open.emit(());
             }
@@ -135,8 +135,8 @@ pub type FirstOpening = Pin<Box<dyn Future<Output = (String, Option<Opening>)>>>
 pub fn open_first() -> FirstOpening {
     Box::pin(async {
         let (address, received) = (page::fragment(), received());
-        if routes::other_page(&address).is_none() && routes::link::awaits_designs(&received) {
-            chunks::load_designs().await;
+        if routes::link::awaits_programs(&received) {
+            chunks::load_programs().await;
         }
 
         let opening = (!received.is_empty()).then(|| opening::open(&address, &received));

@@ -20,7 +20,7 @@ use crate::{
 const VISIT: &str = "coordinator-visit-1";
 const MATRIX: &str = "coordinator-matrix-1";
 
-/// Loads the code for designs if the stored history may need it. Returns `false` if the download
+/// Loads the code for programs if the stored history may need it. Returns `false` if the download
 /// fails.
 ///
 /// This must succeed before [`use_kept_history`] runs, which replaces a history that it cannot
@@ -28,7 +28,7 @@ const MATRIX: &str = "coordinator-matrix-1";
 pub(crate) async fn load_code_for_history() -> bool {
     let is_unreadable =
         storage::read_in_tab(VISIT).is_some_and(|text| Visit::of_text(&text).is_none());
-    !is_unreadable || chunks::load_designs().await
+    !is_unreadable || chunks::load_programs().await
 }
 
 /// Saves the undo history and branches, and restores them after a reload. Returns whether restoring

@@ -5,7 +5,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{ClipboardEvent, Element};
 use yew::prelude::*;
 
-use crate::routes;
+use crate::{platform::chunks, routes};
 
 /// Calls `open` with the fragment of a pasted link. Text fields receive the paste as usual, except
 /// that a field marked `data-opens-links` opens Lab links.
@@ -43,8 +43,11 @@ fn pasted_fragment(event: &Event) -> Option<String> {
 /// Navigates to the page of this site that opens a fragment. The host of the pasted link is never
 /// used.
 pub(crate) fn follow(fragment: &str) {
-    let url = routes::lab::url_of(fragment).or_else(|| routes::other_page(fragment));
-    let url = url.unwrap_or_else(|| format!("{}{fragment}", routes::PLAY_PAGE));
-    // If the browser refuses, the current page stays usable.
-    let _ = web_sys::window().map(|window| window.location().assign(&url));
+    let own = fragment.to_owned();
+    chunks::with_code_for(fragment, move || {
+        let url = routes::lab::url_of(&own).or_else(|| routes::other_page(&own));
+        let url = url.unwrap_or_else(|| format!("{}{own}", routes::PLAY_PAGE));
+        // If the browser refuses, the current page stays usable.
+        let _ = web_sys::window().map(|window| window.location().assign(&url));
+    });
 }

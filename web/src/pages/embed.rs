@@ -68,28 +68,28 @@ pub(crate) fn EmbedPage(props: &EmbedPageProps) -> Html {
     }
 }
 
-/// Returns the URL's fragment, or `None` while the code for its design is loading.
+/// Returns the URL's fragment, or `None` while the code for its program is loading.
 #[hook]
 fn use_address() -> Option<String> {
     let address = use_state_eq(page::fragment);
     let setter = address.setter();
     use_hash_change(move |fragment| setter.set(fragment));
 
-    let awaits_designs =
-        *use_memo((*address).clone(), |address| routes::link::awaits_designs(&decoded(address)));
+    let awaits_programs =
+        *use_memo((*address).clone(), |address| routes::link::awaits_programs(&decoded(address)));
     let has_tried = use_state_eq(|| false);
     let setter = has_tried.setter();
-    use_effect_with(awaits_designs, move |awaits_designs| {
+    use_effect_with(awaits_programs, move |awaits_programs| {
         setter.set(false);
-        if *awaits_designs {
+        if *awaits_programs {
             spawn_local(async move {
-                chunks::load_designs().await;
+                chunks::load_programs().await;
                 setter.set(true);
             });
         }
     });
 
-    (!awaits_designs || *has_tried).then(|| (*address).clone())
+    (!awaits_programs || *has_tried).then(|| (*address).clone())
 }
 
 /// Renders the run in a URL, or an error.

@@ -11,37 +11,37 @@ use crate::routes::link;
 pub type Loader<T> = fn() -> Pin<Box<dyn Future<Output = Option<T>>>>;
 
 thread_local! {
-    static DESIGNS: Cell<Option<Loader<()>>> = const { Cell::new(None) };
+    static PROGRAMS: Cell<Option<Loader<()>>> = const { Cell::new(None) };
     /// The number of calls of [`with_code_for`].
     static REQUESTS: Cell<u32> = const { Cell::new(0) };
 }
 
-/// Sets the loader of the chunk that calls [`link::enable_designs`].
-pub fn register_designs(loader: Loader<()>) {
-    DESIGNS.set(Some(loader));
+/// Sets the loader of the chunk that calls [`link::enable_programs`].
+pub fn register_programs(loader: Loader<()>) {
+    PROGRAMS.set(Some(loader));
 }
 
-/// Loads the code for service designs. Returns `false` if the download fails.
-pub(crate) async fn load_designs() -> bool {
-    match DESIGNS.get() {
+/// Loads the code for designs, workflows and templates. Returns `false` if the download fails.
+pub(crate) async fn load_programs() -> bool {
+    match PROGRAMS.get() {
         Some(load) => load().await.is_some(),
         None => true,
     }
 }
 
-/// Calls `open` at once, or after loading the code for designs if the URL has one. After a failed
+/// Calls `open` at once, or after loading that code if the URL needs it. After a failed
 /// download, `open` gets an error when it parses the link. A later call cancels one that is still
 /// waiting.
 pub(crate) fn with_code_for(address: &str, open: impl FnOnce() + 'static) {
     let request = REQUESTS.get().wrapping_add(1);
     REQUESTS.set(request);
 
-    if !link::awaits_designs(address) {
+    if !link::awaits_programs(address) {
         return open();
     }
 
     spawn_local(async move {
-        load_designs().await;
+        load_programs().await;
         if REQUESTS.get() == request {
             open();
         }

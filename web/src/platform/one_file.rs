@@ -5,15 +5,15 @@ use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{CssStyleSheet, Response};
 
-/// The start of the file name of the player's chunk for service designs. The rest is a hash and the
+/// The start of the file name of the player's chunk for programs. The rest is a hash and the
 /// extension.
-const DESIGNS: &str = "split_designs-";
+const PROGRAMS: &str = "split_programs-";
 
 /// The parts of a standalone page that are the same for every run. Code is held as `data:` URLs.
 pub(crate) struct Player {
     script: String,
     program: String,
-    designs: String,
+    programs: String,
     style: String,
 }
 
@@ -23,14 +23,14 @@ impl Player {
         Some(Self {
             script: data_url("embed.js", "text/javascript").await?,
             program: data_url("embed_bg.wasm", "application/wasm").await?,
-            designs: designs_url().await?,
+            programs: programs_url().await?,
             style: style()?,
         })
     }
 
     /// Returns the size of the page for `address`, rounded up to a tenth of a megabyte.
     pub(crate) fn size(&self, address: &str) -> String {
-        let parts = [&self.script, &self.program, &self.designs, &self.style];
+        let parts = [&self.script, &self.program, &self.programs, &self.style];
         let bytes = parts.map(String::len).iter().sum::<usize>() + address.len();
         let tenths = bytes.div_ceil(100_000);
         format!("{}.{} MB", tenths / 10, tenths % 10)
@@ -40,7 +40,7 @@ impl Player {
 /// Builds a standalone page for `address`, such as `#/embed/x5`, whose links lead to the site at
 /// `folder`.
 pub(crate) fn one_file(player: &Player, address: &str, title: &str, folder: &str) -> String {
-    let Player { script, program, designs, style } = player;
+    let Player { script, program, programs, style } = player;
     let [address, title, folder] = [address, title, folder].map(escaped);
     format!(
         r#"<!doctype html>
@@ -59,7 +59,7 @@ pub(crate) fn one_file(player: &Player, address: &str, title: &str, folder: &str
 import start from "{script}";
 // The player fetches its chunk from the site, but this file has a copy.
 const fetchFile = fetch;
-window.fetch = (url, options) => fetchFile(String(url).includes("/{DESIGNS}") ? "{designs}" : url, options);
+window.fetch = (url, options) => fetchFile(String(url).includes("/{PROGRAMS}") ? "{programs}" : url, options);
 if (!location.hash) location.hash = document.body.dataset.run;
 await start({{ module_or_path: "{program}" }});
 </script>
@@ -71,12 +71,12 @@ await start({{ module_or_path: "{program}" }});
 
 /// Returns the chunk that the player's script names as a `data:` URL, or an empty string if this
 /// build has no chunks.
-async fn designs_url() -> Option<String> {
+async fn programs_url() -> Option<String> {
     let script = JsFuture::from(fetch("embed.js").await?.text().ok()?).await.ok()?.as_string()?;
-    let Some((_, rest)) = script.split_once(DESIGNS) else { return Some(String::new()) };
+    let Some((_, rest)) = script.split_once(PROGRAMS) else { return Some(String::new()) };
 
     let (hash, _) = rest.split_once('.')?;
-    data_url(&format!("{DESIGNS}{hash}.wasm"), "application/wasm").await
+    data_url(&format!("{PROGRAMS}{hash}.wasm"), "application/wasm").await
 }
 
 async fn fetch(name: &str) -> Option<Response> {

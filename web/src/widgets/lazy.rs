@@ -8,7 +8,7 @@
 //! `RuleFirings::of`, `Beat::all`, `Verdict::at` or `Run::of`, and renders the views of later
 //! chunks only through `lazy`.
 //!
-//! Likewise, Play and embeds parse links with `routes::link`, which leaves designs in their own
+//! Likewise, Play and embeds parse links with `routes::link`, which leaves programs in their own
 //! chunk. No page calls the worker's code for JSON files, searches, or exports other than SQL.
 
 use std::rc::Rc;

@@ -15,11 +15,11 @@ use alloc::{format, vec::Vec};
 
 use coordinator_lab::{PLAYED_TEMPLATES, Template};
 
-use coordinator_protocols::two_phase::TwoPhase;
+use coordinator_protocols::{protocol::WORKFLOW, two_phase::TwoPhase};
 
 use super::{Draft, Scenario, link_format::DEFAULT_PARTICIPANTS, program};
 use crate::{
-    program::{Program, SetupExt},
+    program::{BY_PROGRAM, SetupExt},
     registry::ProtocolId,
 };
 pub use search::find;
@@ -171,12 +171,17 @@ const fn cut(text: &'static str, separator: u8) -> (&'static str, &'static str) 
 
 /// Returns the library entry for a scenario, if there is one.
 pub fn entry_of(scenario: &Scenario) -> Option<&'static Entry> {
-    if scenario.program.as_ref().and_then(Program::commit_point).is_some() {
-        let mut of_templates = LIBRARY.iter().filter(|entry| entry.template().is_some());
-        return of_templates.find(|entry| entry.scenario() == *scenario);
+    let text = scenario.to_text();
+    if let Some(program) = scenario.program.as_ref().filter(|it| it.commit_point().is_some()) {
+        // Reading the entries instead would link the Lab's parser.
+        let own = text.replacen(&program::put_in(program.text()), "", 1);
+        let is_same = |(template, rest): (&Template, &str)| {
+            template.source.trim_end() == program.text().trim_end()
+                && own.trim_ascii_end().strip_prefix("protocol: lab\n") == Some(rest)
+        };
+        return LIBRARY.iter().find(|entry| entry.template().is_some_and(is_same));
     }
 
-    let text = scenario.to_text();
     LIBRARY.iter().find(|entry| entry.text == text.trim_ascii_end())
 }
 
@@ -198,7 +203,8 @@ pub fn origin_of(scenario: &Scenario) -> Option<&'static Entry> {
         let wanted = essence(scenario, locks_reads)?;
         // Parsing only the entries with an order is much faster.
         let mut ordered = LIBRARY.iter().filter(|entry| entry.text.contains("order:"));
-        ordered.find(|entry| essence(&entry.scenario(), locks_reads).as_ref() == Some(&wanted))
+        let essence = |entry: &Entry| essence(&entry.built_in_scenario()?, locks_reads);
+        ordered.find(|entry| essence(entry).as_ref() == Some(&wanted))
     };
 
     matching(false).or_else(|| matching(true))
@@ -225,6 +231,17 @@ impl Entry {
         // `expect` would link the `Debug` code of every error into the page.
         let Ok(scenario) = scenario else { panic!("the library holds only valid runs") };
         scenario
+    }
+
+    /// Like [`Self::scenario`], but returns `None` for a run of a template or a workflow, so that a
+    /// page need not link their languages.
+    pub fn built_in_scenario(&self) -> Option<Scenario> {
+        Scenario::read(self.text, None, None).ok()
+    }
+
+    /// Returns the id of the protocol, if the entry has a program.
+    pub(super) fn program_protocol(&self) -> &'static str {
+        if self.template().is_some() { BY_PROGRAM } else { WORKFLOW }
     }
 
     /// Returns the template that the entry runs, and the rest of its scenario.

@@ -12,7 +12,7 @@ use thiserror::Error;
 use super::{
     Entry, Invalid, LIBRARY, Scenario, entry, entry_of,
     link_format::{self, Wrong},
-    program::{LANGUAGE, Language, RECORDINGS, TEMPLATES, WORKFLOWS, WORKFLOWS_AND_DESIGNS},
+    program::{LANGUAGE, Language, RECORDINGS, TEMPLATES, WORKFLOWS_AND_DESIGNS},
 };
 use crate::nearest::nearest;
 
@@ -203,10 +203,10 @@ impl Link {
         Self::read(text, Some(&WORKFLOWS_AND_DESIGNS))
     }
 
-    /// Like `parse_without_program`, but also rejects a service design, so that a page need not
-    /// link their language.
-    pub fn parse_without_design(text: &str) -> Result<Self, LinkError> {
-        Self::read(text, Some(&WORKFLOWS))
+    /// Like `parse`, but rejects every program with an unknown-protocol error, even in a run of the
+    /// library, so that a page need not link any language.
+    pub fn parse_built_in(text: &str) -> Result<Self, LinkError> {
+        Self::read(text, None)
     }
 
     /// Like `parse`, but accepts no program other than an unchanged template that runs in Play.
@@ -259,7 +259,10 @@ impl Link {
 
         if let Some(entry) = entry(name) {
             let cursor = step.map(|step| step.parse().map_err(|_| LinkError::Step(step.into())));
-            let mut link = Self { cursor: cursor.transpose()?, ..Self::new(entry.scenario()) };
+            let read = language.map_or(Entry::built_in_scenario as _, |it| it.library);
+            let unknown = || LinkError::Protocol(entry.program_protocol().into());
+            let scenario = read(entry).ok_or_else(unknown)?;
+            let mut link = Self { cursor: cursor.transpose()?, ..Self::new(scenario) };
             // An invalid panel falls back to the first one, as it does in a code.
             link.view.panel = panel.parse().unwrap_or_default();
             return Ok(link);
@@ -373,8 +376,8 @@ fn is_like_a_name(text: &str) -> bool {
 fn unknown_name(name: &str) -> LinkError {
     let lowercase = name.to_ascii_lowercase();
     let runs_protocol = |entry: &&Entry| {
-        let scenario = entry.scenario();
-        scenario.info().variant_of(&scenario.options).id == lowercase
+        let scenario = entry.built_in_scenario();
+        scenario.is_some_and(|run| run.info().variant_of(&run.options).id == lowercase)
     };
     if let Some(entry) = LIBRARY.iter().find(runs_protocol) {
         return LinkError::ProtocolName { name: name.into(), run: entry.id };

@@ -7,7 +7,7 @@ use coordinator_protocols::{
     protocol::{Initiator, OptionInfo, ProgramKind, ProtocolInfo, Setup, UserProgram},
 };
 
-use super::{Draft, Invalid, scripted};
+use super::{Draft, Entry, Invalid, Scenario, scripted};
 use crate::{
     program::{Program, StoredWorkload},
     registry::ProtocolId,
@@ -17,18 +17,26 @@ use crate::{
 pub(super) struct Language {
     protocols: &'static [ProtocolId],
     pub(super) read: fn(&str) -> Result<Program, String>,
+    /// Reads a run of the library, unless it has a program that is not accepted.
+    pub(super) library: fn(&Entry) -> Option<Scenario>,
 }
+
+const WHOLE_LIBRARY: fn(&Entry) -> Option<Scenario> = |entry| Some(entry.scenario());
 
 /// Every program. A page that does not refer to this omits the Lab's parser and evaluator (83 KB
 /// gzipped).
 pub(super) static LANGUAGE: Language = Language {
     protocols: &[ProtocolId::LAB, ProtocolId::EXTERNAL, ProtocolId::WORKFLOW, ProtocolId::DESIGN],
     read: Program::read,
+    library: WHOLE_LIBRARY,
 };
 
 /// Only workflows, which the library needs.
-pub(super) static WORKFLOWS: Language =
-    Language { protocols: &[ProtocolId::WORKFLOW], read: Program::read_workflow };
+pub(super) static WORKFLOWS: Language = Language {
+    protocols: &[ProtocolId::WORKFLOW],
+    read: Program::read_workflow,
+    library: WHOLE_LIBRARY,
+};
 
 /// Only the Lab's templates that run in Play.
 pub(super) static TEMPLATES: Language = Language {
@@ -36,16 +44,21 @@ pub(super) static TEMPLATES: Language = Language {
     read: |text| {
         Program::read_template(text).ok_or_else(|| "this program runs only in the Lab".into())
     },
+    library: WHOLE_LIBRARY,
 };
 
 /// Only recordings of programs in other languages.
-pub(super) static RECORDINGS: Language =
-    Language { protocols: &[ProtocolId::EXTERNAL], read: Program::recording };
+pub(super) static RECORDINGS: Language = Language {
+    protocols: &[ProtocolId::EXTERNAL],
+    read: Program::recording,
+    library: Entry::built_in_scenario,
+};
 
 /// The programs that Play opens.
 pub(super) static WORKFLOWS_AND_DESIGNS: Language = Language {
     protocols: &[ProtocolId::WORKFLOW, ProtocolId::DESIGN],
     read: |text| Program::read_design(text).unwrap_or_else(|| Program::read_workflow(text)),
+    library: WHOLE_LIBRARY,
 };
 
 /// Returns the protocol with this id. Those that take a program are recognised only if `language`

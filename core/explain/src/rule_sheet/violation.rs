@@ -106,7 +106,7 @@ impl RuleSheet {
 fn example_of(run: &Draft) -> Option<Scenario> {
     let wording = wording_of(run, &run.options)?;
     let mistake = wording.lines().find_map(|line| line.made_mistake())?;
-    entry(mistake.example).map(Entry::scenario)
+    entry(mistake.example).and_then(Entry::built_in_scenario)
 }
 
 fn broken_run(run: &Draft) -> Option<Trace> {

@@ -159,7 +159,8 @@ fn script_title(run: &Run) -> Option<String> {
     };
 
     let mut scripts = titles::SCRIPTS.iter();
-    let (_, title) = scripts.find(|(id, _)| entry(id).map(Entry::scenario).is_some_and(is_same))?;
+    let (_, title) = scripts
+        .find(|(id, _)| entry(id).and_then(Entry::built_in_scenario).is_some_and(is_same))?;
     Some((*title).into())
 }
 

@@ -95,7 +95,7 @@ impl Family {
     }
 
     /// Returns the variants that Play offers. Mistakes are chosen in the rule sheet instead.
-    fn variants(self) -> impl Iterator<Item = &'static Variant> {
+    pub(super) fn variants(self) -> impl Iterator<Item = &'static Variant> {
         let own = ProtocolId::all().filter(move |id| self.protocols().contains(&id.info().id));
         own.flat_map(|id| offered(id.info()).filter(move |variant| is_correct(id, variant)))
     }
@@ -205,7 +205,7 @@ pub(crate) fn changed(run: &Run, change: Change) -> Option<Edited> {
         Change::Family(family) if Some(family) == own => return None,
         Change::Family(Family::Isolation) => {
             let Draft { environment, seed, .. } = **scenario;
-            Draft { environment, seed, ..entry(FIRST_STORE)?.scenario().draft() }
+            Draft { environment, seed, ..entry(FIRST_STORE)?.built_in_scenario()?.draft() }
         }
         Change::Family(family) => {
             let mut draft = in_variant(scenario, family.variants().next()?.id)?;

@@ -57,13 +57,13 @@ fn open_text(
 
 /// Opens a link here, or on the page that it belongs to, such as the Lab.
 fn open_link(link: &str, dispatch: &Dispatch) {
-    if let Some(url) = routes::other_page(link) {
-        return page::navigate(&url);
-    }
-
     let dispatch = dispatch.clone();
     let text = link.to_owned();
     chunks::with_code_for(link, move || {
+        if let Some(url) = routes::other_page(&text) {
+            return page::navigate(&url);
+        }
+
         let action = opening::action(&text, false);
         let is_opened = matches!(action, Action::Edit(Edit::Open { .. }));
         dispatch.dispatch(action);

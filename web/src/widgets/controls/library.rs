@@ -3,7 +3,7 @@
 mod featured;
 mod recent;
 
-use coordinator_engine::scenario::{Entry, LIBRARY, Link, View, entry};
+use coordinator_engine::scenario::{Entry, LIBRARY, View, entry};
 use coordinator_learn::directory::{self, Answer};
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, HtmlInputElement};
@@ -11,9 +11,12 @@ use yew::prelude::*;
 
 use crate::{
     hooks::use_directory::{use_directory, use_first_result},
-    platform::{dialog, focus, media::reduced_motion},
+    platform::{chunks, dialog, focus, media::reduced_motion},
     routes,
-    run::store::{Dispatch, Edit},
+    run::{
+        opening,
+        store::{Action, Dispatch, Edit},
+    },
 };
 use featured::featured;
 use recent::YourRuns;
@@ -164,9 +167,13 @@ fn item(entry: &'static Entry, about: &'static str, props: &LibraryProps) -> Htm
     let dispatch = props.dispatch.clone();
     let view = View { panel: props.view.panel, ..View::default() };
     let onclick = Callback::from(move |_: MouseEvent| {
-        dispatch.dispatch(Edit::Open {
-            link: Box::new(Link { view, ..Link::new(entry.scenario()) }),
-            play: !reduced_motion(),
+        let dispatch = dispatch.clone();
+        chunks::with_code_for(entry.id, move || {
+            let mut action = opening::action(entry.id, !reduced_motion());
+            if let Action::Edit(Edit::Open { link, .. }) = &mut action {
+                link.view = view;
+            }
+            dispatch.dispatch(action);
         });
     });
 

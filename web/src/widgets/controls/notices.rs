@@ -1,14 +1,16 @@
 //! Overlays on the network view: import errors and notices.
 
-use coordinator_engine::scenario::{Link, entry};
+use coordinator_engine::scenario::entry;
 use coordinator_explain::report::legible;
 use yew::prelude::*;
 
 use super::icon::{Icon, IconButton, icon};
 use crate::{
+    platform::chunks,
     run::{
         model::labels,
-        store::{Dispatch, Edit, Problem, ViewChange},
+        opening,
+        store::{Dispatch, Problem, ViewChange},
     },
     widgets::elsewhere,
 };
@@ -19,8 +21,12 @@ const MAX_QUOTED: usize = 600;
 /// Renders an import error with the input, the cause and a suggested fix.
 pub(crate) fn problem_panel(problem: &Problem, dispatch: &Dispatch) -> Html {
     let open = problem.suggestion.and_then(entry).map(|entry| {
-        let link = Box::new(Link::new(entry.scenario()));
-        let onclick = dispatch.on_click(Edit::Open { link, play: false });
+        let dispatch = dispatch.clone();
+        let onclick = move |_| {
+            let dispatch = dispatch.clone();
+            let open = move || dispatch.dispatch(opening::action(entry.id, false));
+            chunks::with_code_for(entry.id, open);
+        };
         html! {
             <button type="button" class="primary" {onclick}>{ format!("Open {}", entry.id) }</button>
         }

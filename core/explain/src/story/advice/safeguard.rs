@@ -193,7 +193,7 @@ fn unlikeness(run: &Scenario, mistake: &str) -> u8 {
     let known = run.info().mistakes.iter().find(|known| known.id == mistake);
     let kinds =
         |run: &Scenario| run.interventions.iter().map(|own| own.fault.kind()).collect::<Vec<_>>();
-    match known.and_then(|known| entry(known.scenario)).map(Entry::scenario) {
+    match known.and_then(|known| entry(known.scenario)).and_then(Entry::built_in_scenario) {
         Some(example) if example == *run => 0,
         Some(example) if kinds(&example) == kinds(run) => 1,
         _ => 2,
