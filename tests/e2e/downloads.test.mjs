@@ -102,6 +102,7 @@ describe('the worker', () => {
     const { page, url, paths, problems } = await visit(t);
     await page.goto(`${url}#/play/2pc-commit`);
     await tab(page, 'Is it safe?').click();
+    await Promise.all([page.waitForEvent('worker'), button(page, 'Search again').first().click()]);
     await page.locator('.safety-question.is-final').nth(1).waitFor();
 
     assert.deepEqual(

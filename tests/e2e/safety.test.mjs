@@ -115,7 +115,7 @@ suite('the tab "Is it safe?"', (test) => {
     await answers(page, BLOCK, 'Can stall half done');
   });
 
-  test('changing the protocol clears the answers of "Is it safe?", and the new search can be stopped and continued', async ({
+  test('changing the protocol replaces the answers of "Is it safe?", and a repeated search can be stopped and continued', async ({
     page,
     open,
   }) => {
@@ -129,8 +129,10 @@ suite('the tab "Is it safe?"', (test) => {
       globalThis.release = () => (Worker.prototype.postMessage = post);
     });
     await family(page, '3PC').click();
+    await answers(page, SAFE, 'No');
+    await button(question(page, SAFE), 'Search again').click();
     await answers(page, SAFE, 'Searching…');
-    assert.equal(await page.locator('.safety-answer').count(), 0);
+    assert.equal(await question(page, SAFE).locator('.safety-answer').count(), 0);
     await button(question(page, SAFE), 'Stop').click();
     await answers(page, SAFE, 'Stopped');
 
@@ -138,6 +140,39 @@ suite('the tab "Is it safe?"', (test) => {
     await button(question(page, SAFE), 'Continue').click();
     await answers(page, SAFE, 'No');
   });
+
+  test('the answers for a built-in variant need no worker, and a live search gives the same text', async ({
+    page,
+    open,
+  }) => {
+    await open('#/play/2pc-commit@0/2');
+    const safe = question(page, SAFE);
+    for (const name of [SAFE, BLOCK]) await question(page, name).getByText('Computed in advance').waitFor();
+    assert.equal(page.workers().length, 0);
+    const stored = await safe.innerText();
+
+    await Promise.all([page.waitForEvent('worker'), button(safe, 'Search again').click()]);
+    await answers(page, SAFE, 'Yes');
+    assert.equal(await safe.innerText(), stored.replace(/\s*Search again\s*Computed in advance/, ''));
+  });
+
+  for (const cores of [1, 3]) {
+    test(`a full check on ${cores} cores finds the same violation`, async ({ page, open }) => {
+      await page.addInitScript((value) => Object.defineProperty(navigator, 'hardwareConcurrency', { value }), cores);
+      let workers = 0;
+      page.on('worker', () => (workers += 1));
+      await open();
+      await chooseFamily(page, '3PC');
+      await tab(page, SAFE).click();
+      const example = question(page, SAFE).locator('.safety-example');
+      const stored = await example.innerText();
+
+      await Promise.all([page.waitForEvent('worker'), button(question(page, SAFE), 'Search again').click()]);
+      await answers(page, SAFE, 'No');
+      assert.equal(await example.innerText(), stored);
+      assert.equal(workers, cores === 1 ? 1 : cores + 1);
+    });
+  }
 
   test('an inconclusive "Is it safe?" has a button that checks a smaller case, and leaves the run alone', async ({
     page,

@@ -18,7 +18,7 @@ const BROADBAND = { kilobits: 10_000, latency: 150 };
 /** The first presses of a visit, with their goals in seconds at 1.6 and 10 Mbit/s. */
 const PRESSES = [
   { name: 'fault', moment: 'crashed', what: 'the first fault', goals: [7.5] },
-  { name: 'safety', moment: 'answered', what: 'the first answer of "Is it safe?"', goals: [] },
+  { name: 'safety', moment: 'answered', what: 'the first answer of "Is it safe?"', goals: [10] },
 ];
 
 export async function* measureFirstLoad(launch, url) {

@@ -1,8 +1,8 @@
-// How long Play's tab "Is it safe?" takes to answer for the default run of each family, once the worker has loaded.
+// How long Play's tab "Is it safe?" takes to answer for the default run of each family, once the page has loaded.
 import { safetyTimer } from '../../tests/e2e/harness/measure.mjs';
 import { PATIENCE_MS } from '../../tests/e2e/harness/patience.mjs';
 
-const GOAL_MS = 3_000;
+const GOAL_MS = 300;
 const FAMILIES = ['2PC', '3PC', 'Paxos Commit', 'Saga', 'Isolation'];
 
 /** @param {number} ms */
@@ -19,14 +19,13 @@ export async function* measureSafety(browser, url) {
   const time = await safetyTimer(page, url);
 
   for (const family of FAMILIES) {
-    const { first, final } = await time(family);
+    const { final } = await time(family);
     yield {
-      what: `${family}, first answer`,
+      what: `${family}, both final answers`,
       goal: `at most ${seconds(GOAL_MS)}`,
-      measured: seconds(first),
-      ok: first <= GOAL_MS,
+      measured: seconds(final),
+      ok: final <= GOAL_MS,
     };
-    yield { what: `${family}, both final answers`, measured: seconds(final) };
   }
   await page.close();
 }

@@ -41,7 +41,7 @@ pub(crate) fn route(received: &str) -> Route {
     }
 }
 
-fn default_run(name: &str) -> Option<Scenario> {
+pub(crate) fn default_run(name: &str) -> Option<Scenario> {
     let (protocol, options) = match ProtocolId::variant(name) {
         Some((protocol, variant)) => (protocol, protocol.info().options_of(variant)),
         None => ProtocolId::named(name).map(|protocol| (protocol, protocol.info().defaults()))?,

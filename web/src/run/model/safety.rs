@@ -1,9 +1,10 @@
 //! The answers of the tab "Is it safe?", which asks both preset questions about the run on the
 //! stage.
 //!
-//! No answer is stored. Each result is kept with the search that produced it, and the answers are
+//! No answer is kept. Each result is kept with the search that produced it, and the answers are
 //! derived from the run and those results, so an answer cannot outlive a change of protocol.
 
+mod stored;
 #[cfg(test)]
 mod tests;
 
@@ -35,6 +36,8 @@ pub(crate) struct Session {
     halted: Vec<(Search, Halt)>,
     /// The searches of the smaller cases that the user has asked for, the oldest first.
     accepted: Vec<Search>,
+    /// The searches whose [stored] results the user has asked to compute again.
+    repeated: Vec<Search>,
 }
 
 /// The reason why a search has no result.
@@ -52,6 +55,8 @@ pub(crate) enum Update {
     Resumed(Question),
     /// The user has asked for the search of a smaller case.
     Accepted(Search),
+    /// The user has asked to run these searches, although their results are stored.
+    Repeated(Vec<Search>),
 }
 
 /// The progress of both questions.
@@ -65,6 +70,8 @@ pub(crate) struct Row {
     pub(crate) progress: Progress,
     /// The answer, once the progress is [`Progress::Done`].
     pub(crate) answer: Option<Answer>,
+    /// The searches whose results were computed in advance.
+    pub(crate) stored: Vec<Search>,
 }
 
 /// The state of a question's searches.
@@ -103,12 +110,23 @@ impl Session {
     }
 
     fn row(&self, question: Question, run: &Run) -> Row {
-        let mut result_of = |search: &Search| self.result_of(search);
+        let mut stored = Vec::new();
+        let mut result_of = |search: &Search| {
+            self.result_of(search).or_else(|| {
+                let result = stored::result_of(search).filter(|_| !self.repeated.contains(search));
+                result.inspect(|_| stored.push(search.clone()))
+            })
+        };
         let search =
             match status_of(question, &run.trace, &self.accepted, link::parse, &mut result_of) {
                 Status::Searching(search) => search,
                 Status::Answered(answer) => {
-                    return Row { question, progress: Progress::Done, answer: Some(answer) };
+                    return Row {
+                        question,
+                        progress: Progress::Done,
+                        answer: Some(answer),
+                        stored,
+                    };
                 }
             };
 
@@ -116,7 +134,7 @@ impl Session {
             Some((_, why)) => Progress::Halted(why.clone()),
             None => Progress::Searching(search),
         };
-        Row { question, progress, answer: None }
+        Row { question, progress, answer: None, stored }
     }
 
     fn halt(&mut self, search: Search, why: Halt) {
@@ -150,6 +168,7 @@ impl Reducible for Session {
                 }
                 next.accepted.push(search);
             }
+            Update::Repeated(searches) => next.repeated.extend(searches),
             Update::Halted(search, why) => next.halt(search, why),
             Update::Resumed(question) => {
                 next.halted.retain(|(search, _)| search.question != question);

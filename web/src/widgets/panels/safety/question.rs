@@ -123,14 +123,15 @@ fn Outcome(OutcomeProps { link, watch }: &OutcomeProps) -> Html {
     }
 }
 
-/// Renders the state of the search. A single button starts a smaller case, stops the search and
-/// continues it, so that it retains the focus.
+/// Renders the state of the search. A single button starts a smaller case or repeats a stored
+/// search, stops the search and continues it, so that it retains the focus.
 fn progress(row: &Row, states: u32, updates: UseReducerDispatcher<Session>) -> Html {
     let offer = row.answer.as_ref().and_then(|answer| answer.offer.as_ref());
     let (words, action) = match &row.progress {
         Progress::Done => match offer {
             Some(offer) => (offer.sentence(), Offer::ACTION),
-            None => return html! {},
+            None if row.stored.is_empty() => return html! {},
+            None => (String::new(), "Search again"),
         },
         Progress::Searching(search) => {
             let words = format!("Trying every order of events with {}.", search.description);
@@ -144,17 +145,22 @@ fn progress(row: &Row, states: u32, updates: UseReducerDispatcher<Session>) -> H
 
     let (question, running) = (row.question, row.search());
     let offered = offer.map(|offer| offer.search.clone());
+    let is_stored = row.progress == Progress::Done && !row.stored.is_empty();
+    let stored = is_stored.then(|| row.stored.clone());
     let onclick = move |_| {
-        let accept = offered.clone().map(Update::Accepted);
+        let repeat = stored.clone().map(Update::Repeated);
+        let accept = offered.clone().map(Update::Accepted).or(repeat);
         let stop = running.clone().map(|search| Update::Halted(search, Halt::Stopped));
         updates.dispatch(accept.or(stop).unwrap_or(Update::Resumed(question)));
     };
     html! {
         <>
-            <p class="about">{ words }</p>
+            <p class="about" hidden={words.is_empty()}>{ &words }</p>
             <p class="safety-progress">
                 <button type="button" class="plain" {onclick}>{ action }</button>
-                if states > 1 {
+                if is_stored {
+                    <span class="about">{ "Computed in advance" }</span>
+                } else if states > 1 {
                     <span class="about">{ format!("{} states", labels::grouped(states.into())) }</span>
                 }
             </p>
