@@ -109,11 +109,16 @@ suite('the code for designs', (test) => {
     await showsDesign(file);
   });
 
-  test('the page shows an error if the design compiler fails to download', async ({ page, url, expectProblem }) => {
-    expectProblem(/split_programs\.wasm|Failed to fetch/);
-    await page.route('**/split_programs.wasm', (route) => route.abort());
-    await page.goto(`${url}#/play/${DESIGN}`);
-    await button(page, 'Close').click();
-    await page.getByText(/code for this kind of run failed to load/).waitFor();
-  });
+  for (const [kind, run] of [
+    ['a design', DESIGN],
+    ['a template', 'percolator-commit'],
+  ]) {
+    test(`the page shows an error if the code for ${kind} fails to download`, async ({ page, url, expectProblem }) => {
+      expectProblem(/split_programs\.wasm|Failed to fetch/);
+      await page.route('**/split_programs.wasm', (route) => route.abort());
+      await page.goto(`${url}#/play/${run}`);
+      await button(page, 'Close').click();
+      await page.getByText(/code for this kind of run failed to load/).waitFor();
+    });
+  }
 });

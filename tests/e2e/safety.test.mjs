@@ -115,7 +115,7 @@ suite('the tab "Is it safe?"', (test) => {
     await answers(page, BLOCK, 'Can stall half done');
   });
 
-  test('changing the protocol replaces the answers of "Is it safe?", and a repeated search can be stopped and continued', async ({
+  test('changing the protocol clears the answers of "Is it safe?", and the new search can be stopped and continued', async ({
     page,
     open,
   }) => {
@@ -128,11 +128,10 @@ suite('the tab "Is it safe?"', (test) => {
       Worker.prototype.postMessage = () => undefined;
       globalThis.release = () => (Worker.prototype.postMessage = post);
     });
-    await family(page, '3PC').click();
-    await answers(page, SAFE, 'No');
-    await button(question(page, SAFE), 'Search again').click();
+    // No answer is stored for this size.
+    await page.evaluate(() => void (location.hash = '#/play/3pc-commit/2'));
     await answers(page, SAFE, 'Searching…');
-    assert.equal(await question(page, SAFE).locator('.safety-answer').count(), 0);
+    assert.equal(await page.locator('.safety-answer').count(), 0);
     await button(question(page, SAFE), 'Stop').click();
     await answers(page, SAFE, 'Stopped');
 

@@ -330,7 +330,10 @@ pub(crate) fn is_autoplay(address: &str) -> bool {
 
 /// Returns whether a run contains a Lab program or a recording, which the playground cannot play.
 fn has_program(run: &str) -> bool {
-    matches!(link::parse(run), Err(LinkError::Protocol(id)) if id == "lab" || id == "program")
+    link::parse(run).is_err_and(|error| {
+        !link::lacks_code(&error)
+            && matches!(error, LinkError::Protocol(id) if id == "lab" || id == "program")
+    })
 }
 
 /// The length at which a setting is truncated in a notice.

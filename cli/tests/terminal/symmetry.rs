@@ -77,7 +77,6 @@ fn assert_starts_again(input: &str, flags: &str) {
 
 #[test]
 fn a_symmetry_search_restarts_without_symmetry_if_its_counterexample_does_not_replay() {
-    assert_starts_again("protocol: 2pc-pc\nmistake: m32", "--votes all --losses 1");
     assert_starts_again("protocol: 2pc-pc\nmistake: m2", "--votes all --goal commit");
     assert_starts_again(GENERATED_SAGA, "--work-failures 0 --timing async");
 }

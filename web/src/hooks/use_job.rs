@@ -33,6 +33,8 @@ enum Running {
     Worker(WorkerHandle, Ticket),
     /// A full check, while its searches run on a pool.
     Spread(Rc<Spread>),
+    /// That check, once a single worker completes it. It has results before the worker is ready.
+    Resumed(WorkerHandle, Ticket),
     Sandbox(Monitor),
 }
 
@@ -46,7 +48,7 @@ impl Drop for Running {
 
 type Slot = RefCell<Option<Running>>;
 
-/// A runner for one job at a time. Each search gets a new worker, because workers never release
+/// A runner for one job at a time. Each job gets new workers, because workers never release
 /// memory.
 #[derive(Clone, Default)]
 pub(crate) struct LongJob(Rc<Slot>);
@@ -89,7 +91,11 @@ impl LongJob {
 
         let worker = WorkerHandle::default();
         let ticket = worker.send(request, on_answer);
-        drop(self.0.replace(Some(Running::Worker(worker, ticket))));
+        let running = match request {
+            AnyRequest::Search(SearchRequest::Resume(_)) => Running::Resumed(worker, ticket),
+            _ => Running::Worker(worker, ticket),
+        };
+        drop(self.0.replace(Some(running)));
     }
 
     /// Starts a job in the sandbox, which `monitor` watches, and cancels any job in progress.
@@ -119,6 +125,10 @@ impl LongJob {
         let has_started = match &*self.0.borrow() {
             Some(Running::Worker(worker, ticket)) => worker.stop(*ticket),
             Some(Running::Spread(spread)) => spread.stop(),
+            Some(Running::Resumed(worker, ticket)) => {
+                worker.stop_when_ready(*ticket);
+                true
+            }
             Some(Running::Sandbox(_)) | None => true,
         };
         if !has_started {
@@ -131,7 +141,7 @@ impl LongJob {
 /// Terminates a worker after its final reply, to release its memory.
 fn terminate_if_idle(slot: &Weak<Slot>) {
     let Some(slot) = slot.upgrade() else { return };
-    let is_idle = matches!(&*slot.borrow(), Some(Running::Worker(worker, _)) if worker.is_idle());
+    let is_idle = matches!(&*slot.borrow(), Some(Running::Worker(worker, _) | Running::Resumed(worker, _)) if worker.is_idle());
     if is_idle {
         drop(slot.borrow_mut().take());
     }

@@ -40,7 +40,7 @@ pub(crate) fn use_safety(run: &Rc<Run>) -> Safety {
     Safety { session, report, states: [safety, blocking] }
 }
 
-/// Runs the search that a row needs in a worker of its own, and returns its number of states.
+/// Runs the search that a row needs, and returns its number of states.
 #[hook]
 fn use_row_search(row: &Row, updates: UseReducerDispatcher<Session>) -> u32 {
     let states = use_state_eq(|| 0);

@@ -126,6 +126,12 @@ impl WorkerHandle {
         is_ready
     }
 
+    /// Stops a search of the search worker, even if that is not ready yet.
+    pub(crate) fn stop_when_ready(&self, ticket: Ticket) {
+        let mut requests = self.0.requests[WorkerKind::Search as usize].borrow_mut();
+        requests.post(encode(0, &AnyRequest::Stop(ticket)));
+    }
+
     /// Returns whether all requests have been answered.
     pub(crate) fn is_idle(&self) -> bool {
         self.0.requests.iter().all(|requests| requests.borrow().asked.is_empty())

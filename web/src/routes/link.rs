@@ -44,10 +44,15 @@ pub(crate) fn awaits_programs(address: &str) -> bool {
 
 /// Returns the message for an error of [`parse`].
 pub(crate) fn describe(error: &LinkError) -> String {
-    if WITH_PROGRAMS.get().is_none() && needs_chunk(error) {
+    if lacks_code(error) {
         return "the code for this kind of run failed to load: reload the page".into();
     }
     error.to_string()
+}
+
+/// Returns whether an error of [`parse`] means only that the chunk for programs has not loaded.
+pub(crate) fn lacks_code(error: &LinkError) -> bool {
+    WITH_PROGRAMS.get().is_none() && needs_chunk(error)
 }
 
 fn needs_chunk(error: &LinkError) -> bool {
@@ -55,7 +60,7 @@ fn needs_chunk(error: &LinkError) -> bool {
 }
 
 fn has_program(address: &str) -> bool {
-    // The error for any other word would read the whole library.
+    // Other words are skipped, because building their error parses every library run.
     let may_be_run = |word: &&str| word.len() >= MIN_CODE_LENGTH || entry(word).is_some();
     let mut runs = address.split(['/', ',', '?', '@']).map(str::trim).filter(may_be_run);
     runs.any(|run| Link::parse_built_in(run).is_err_and(|error| needs_chunk(&error)))

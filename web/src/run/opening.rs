@@ -144,7 +144,9 @@ fn warning(route: &Route) -> Option<String> {
 /// Returns the error for a URL that does not contain a valid run.
 fn unreadable_link(received: &str, error: &LinkError) -> Problem {
     let why = match error {
-        LinkError::Protocol(id) if id == "lab" || id == "program" => {
+        LinkError::Protocol(id)
+            if (id == "lab" || id == "program") && !routes::link::lacks_code(error) =>
+        {
             "this link contains a program, so it must be opened in the Lab".into()
         }
         error => routes::link::describe(error),

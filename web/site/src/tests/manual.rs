@@ -172,7 +172,7 @@ fn search_finds_the_manual_and_keeps_the_course_first() {
         ("CLI manual", "cli.html"),
         ("command line", "cli.html"),
         ("exit status", "cli.html#exit-statuses"),
-        ("SARIF", "cli.html#"),
+        ("SARIF", "sagas.html#sarif"),
         ("check a saga in CI", "tutorial-saga-in-ci.html"),
     ] {
         let found = directory.find(query);

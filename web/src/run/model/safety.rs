@@ -138,6 +138,11 @@ impl Session {
     }
 
     fn halt(&mut self, search: Search, why: Halt) {
+        // The stored answer returns if its repetition is stopped.
+        if why == Halt::Stopped && self.repeated.contains(&search) {
+            return self.repeated.retain(|repeated| repeated.question != search.question);
+        }
+
         self.halted.retain(|(halted, _)| halted.question != search.question);
         self.halted.push((search, why));
     }

@@ -2,7 +2,7 @@
 //!
 //! The workers take the searches of the plan in order. The first search without a summary ends
 //! this: it is past the end of the plan, has found a violation or needs more memory than its share.
-//! One worker then resumes the check with the earlier results, so the verdict does not depend on
+//! One worker then resumes the check with the results so far, so the verdict does not depend on
 //! the number of workers.
 
 use coordinator_engine::explore::SearchSummary;
@@ -56,7 +56,7 @@ impl SpreadCheck {
 
     /// Returns the request that completes the check, or that reports it if the user has stopped it.
     pub(crate) fn resume(&self, passed_ms: u64, is_stopped: bool) -> request::Resume {
-        let finished = self.finished().cloned().collect();
+        let finished = self.searches.iter().map(|search| search.summary().cloned()).collect();
         request::Resume { finished, passed_ms, is_stopped, check: self.check.clone() }
     }
 
@@ -81,10 +81,16 @@ impl SpreadCheck {
 
     /// Returns the summaries up to the first search that has none.
     fn finished(&self) -> impl Iterator<Item = &SearchSummary> {
-        self.searches.iter().map_while(|search| match search {
-            Search::Ended(summary) => summary.as_ref(),
-            Search::Waiting | Search::Running(_) => None,
-        })
+        self.searches.iter().map_while(Search::summary)
+    }
+}
+
+impl Search {
+    const fn summary(&self) -> Option<&SearchSummary> {
+        match self {
+            Self::Ended(summary) => summary.as_ref(),
+            Self::Waiting | Self::Running(_) => None,
+        }
     }
 }
 
@@ -149,8 +155,12 @@ mod tests {
             let alone = result(check.clone());
             assert_eq!(alone.report.result, expected);
 
-            let spread = spread(&check, 3);
+            let mut spread = spread(&check, 3);
             assert!(spread.finished().count() > 0 && spread.figures(1).states > 0);
+            assert_eq!(result(spread.resume(0, false)), alone);
+
+            // The first search is abandoned, and the later ones still count.
+            spread.hear(0, Reply::Done(None));
             assert_eq!(result(spread.resume(0, false)), alone);
         }
     }
@@ -184,6 +194,6 @@ mod tests {
         let (place, first) = spread.requests(2).remove(0);
         spread.hear(place, JobQueue::replies(first).pop().unwrap());
         assert!(spread.can_resume());
-        assert_eq!(spread.resume(0, false).finished.len(), 1);
+        assert_eq!(spread.resume(0, false).finished.iter().flatten().count(), 1);
     }
 }

@@ -97,7 +97,7 @@ impl Subject {
     fn at_another_level(run: &Run) -> Option<Self> {
         let origin = origin_of(run.scenario())?;
         let mut about = in_display_words(run, origin.watch_for);
-        if has_locking_reads(run.scenario()) && !has_locking_reads(&origin.scenario()) {
+        if has_locking_reads(run.scenario()) && !has_locking_reads(&origin.built_in_scenario()?) {
             about.push_str(" Reads FOR UPDATE lock their rows.");
         }
 
@@ -109,7 +109,7 @@ impl Subject {
         let scenario = run.scenario();
         let (_, fixes) = titles::FIXES.iter().find(|(id, _)| *id == scenario.info().id)?;
         let is_fixed = |origin: &Entry| {
-            let broken = origin.scenario();
+            let Some(broken) = origin.built_in_scenario() else { return false };
             // Comparing the faults first saves nearly every replay.
             is_alike(&broken, scenario)
                 && Fix::of(&simulate(&broken)).is_some_and(|fix| fix.scenario() == scenario)

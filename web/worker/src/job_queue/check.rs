@@ -40,8 +40,12 @@ impl Checking {
         let request::Resume { finished, passed_ms, is_stopped, check } = request;
         let job = job_of(&check)?;
         let summaries = job.planned_searches().into_iter().zip(finished);
-        let finished = summaries.map(|(search, summary)| search.finished_as(summary)).collect();
-        Ok(Self { job, reported_cases: 0, finished, passed_ms, is_stopped })
+        let finished =
+            summaries.filter_map(|(search, summary)| Some(search.finished_as(summary?))).collect();
+
+        let mut checking = Self { job, reported_cases: 0, finished, passed_ms, is_stopped };
+        checking.adopt_finished();
+        Ok(checking)
     }
 
     /// Gives the job the results that it needs next. It refuses one if it has changed its plan.

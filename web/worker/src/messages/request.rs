@@ -145,8 +145,8 @@ pub struct Planned {
 /// replies are those of [`Check`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Resume {
-    /// The results of the first searches of the plan.
-    pub finished: Vec<SearchSummary>,
+    /// The result of each search of the plan, if it has one.
+    pub finished: Vec<Option<SearchSummary>>,
     /// The time that those searches took, in milliseconds.
     pub passed_ms: u64,
     /// Whether the user has stopped the check, so that nothing more is searched.

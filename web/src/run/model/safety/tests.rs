@@ -25,6 +25,11 @@ fn run(id: &str) -> Rc<Run> {
     Run::of(&draft(id, 1).build().unwrap()).into()
 }
 
+/// Returns the run of a variant with a seed for which no result is stored.
+fn unstored(id: &str, participants: usize) -> Run {
+    Run::of(&Draft { seed: 2, ..draft(id, participants) }.build().unwrap())
+}
+
 /// Returns the search of the first question that needs one.
 fn next(session: &Session, run: &Run) -> Option<Search> {
     session.report(run).rows.iter().find_map(Row::search)
@@ -61,7 +66,7 @@ fn answers(session: &Session, run: &Run) -> [Option<Answer>; 2] {
 
 #[test]
 fn the_full_check_alone_settles_safety_while_the_other_question_runs() {
-    let run = Run::of(&variant("2pc"));
+    let run = unstored("2pc", 3);
     assert!(Session::default().report(&run).rows.iter().all(|row| row.search().is_some()));
 
     let [passed, _] = step(Rc::default(), &run, |_| {}).report(&run).rows;
@@ -73,7 +78,7 @@ fn the_full_check_alone_settles_safety_while_the_other_question_runs() {
 
 #[test]
 fn an_inconclusive_check_offers_smaller_cases_whose_answers_say_that_they_are_smaller() {
-    let run = Run::of(&variant("2pc"));
+    let run = unstored("2pc", 3);
     let answer = |session: &Session| answers(session, &run)[0].clone().unwrap();
     let accept = |session: Rc<Session>, size| {
         let offer = answer(&session).offer.expect("there is a smaller case");
@@ -99,7 +104,7 @@ fn an_inconclusive_check_offers_smaller_cases_whose_answers_say_that_they_are_sm
 
 #[test]
 fn a_blind_spot_offers_no_smaller_case() {
-    let run = Run::of(&variant("2pc"));
+    let run = unstored("2pc", 3);
     let session = step(Rc::default(), &run, |it| it.verdict = Some(Verdict::Inconclusive));
     let answer = answers(&session, &run)[0].clone().unwrap();
     assert_eq!((answer.short, answer.offer), (ShortAnswer::Inconclusive, None));
@@ -133,7 +138,7 @@ fn every_variant_names_its_smaller_case_and_never_passes_without_a_finished_sear
 
     for variant in ProtocolId::all().flat_map(|protocol| protocol.info().variants) {
         let largest = (3..=5).rev().find_map(|size| draft(variant.id, size).build().ok());
-        let run = Run::of(&largest.unwrap());
+        let run = unstored(variant.id, largest.unwrap().votes.len());
         // Some runs show a problem themselves, whatever the searches find.
         let answers_with = |result: &Checked| {
             let all = answers(&finished(&run, |_| result.clone()), &run).map(Option::unwrap);
@@ -176,7 +181,7 @@ fn a_stopped_or_failed_search_answers_nothing_and_waits_for_the_user() {
 
 #[test]
 fn each_question_is_stopped_and_continued_on_its_own() {
-    let run = Run::of(&variant("2pc"));
+    let run = unstored("2pc", 3);
     let searches = |session: &Session| session.report(&run).rows.each_ref().map(Row::search);
     let mut session = Rc::<Session>::default();
     let [safety, blocking] = searches(&session).map(Option::unwrap);

@@ -15,7 +15,7 @@ use crate::run::{
     model::{
         preset::tests::variant,
         run::Run,
-        safety::{Progress, Row, Session, Update},
+        safety::{Halt, Progress, Row, Session, Update},
         system::{Change, Family, changed},
     },
     opening::default_run,
@@ -141,6 +141,9 @@ fn a_repeated_search_replaces_the_stored_result_of_its_question_only() {
     let [repeating, blocking] = session.report(&run).rows;
     assert_eq!((repeating.search().as_ref(), &repeating.answer), (Some(&search), &None));
     assert!(blocking.answer.is_some() && !blocking.stored.is_empty());
+
+    let stopped = session.clone().reduce(Update::Halted(search.clone(), Halt::Stopped));
+    assert_eq!(stopped.report(&run).rows[0].answer, safety.answer);
 
     let result = result_of(&search).unwrap().clone();
     let [live, _] = session.reduce(Update::Finished(search, result.into())).report(&run).rows;
