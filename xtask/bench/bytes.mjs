@@ -6,7 +6,7 @@ import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 
 export const GOAL_GZIP = 410_000;
 /** The budget for everything that the home page downloads without a click. */
-export const IDLE_VISIT_GZIP = 1_970_000;
+export const IDLE_VISIT_GZIP = 1_850_000;
 /** The budget for the worker that the first search downloads. */
 export const FIRST_SEARCH_GZIP = 1_400_000;
 /** The budget for the worker that the first import, export or check of a design downloads. */

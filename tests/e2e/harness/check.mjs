@@ -58,8 +58,9 @@ export const limitFullCheck = (page) =>
       // The requests of one check all have its link, and a smaller case has another.
       const link = new TextDecoder()
         .decode(message.body)
-        .match(/[\w-]{16,}/)[0]
-        .slice(-15);
+        .match(/[\w-]{10,}/g)
+        .at(-1)
+        .slice(-10);
       first ??= link;
       if (link !== first) return post.call(this, message);
 

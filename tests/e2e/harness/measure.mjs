@@ -524,6 +524,7 @@ export async function stageTimer(page, url) {
  */
 export async function timeFullCheck(page, url, id) {
   await page.goto(`${url}lab.html#/lab/${id}`);
+  await button(page, 'Edit a copy').click();
   await caretAfter(page, 'protocol "');
   const verdict = { selector: '.verdict .answer', isReplaced: true, submit: 'form:has(+ .verdict) button.primary' };
   return timeKey(page, 'x', verdict);

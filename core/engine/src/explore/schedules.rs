@@ -21,6 +21,7 @@ mod cuts;
 mod environment;
 mod faults;
 mod interner;
+mod local;
 mod node_transitions;
 mod obligations;
 mod packed;
@@ -164,7 +165,7 @@ pub(super) struct Schedules {
     pub(super) is_replicated: bool,
     /// Faults that are left out, each with the state of its process.
     left_out: Vec<(ScheduleStep, u32)>,
-    /// Whether the current state has had the one successor that [`Offer::First`] asks for.
+    /// Whether the current state has had a successor under [`Offer::First`].
     has_first: bool,
     /// Buffers for the messages in flight in a state, and in one of its successors.
     flights: Vec<u32>,
@@ -356,7 +357,7 @@ impl Schedules {
         turn: EnvironmentStep,
     ) {
         let mut place = self.reaction(state, id, stimulus);
-        // Repeated records are forgotten after each effect.
+        // A completed change would skip `forget_repeats` between its effects.
         if self.budget_facts(state).is_fused && !self.forgets_repeats {
             place = self.transitions.completed(&self.setup, id, place);
         }

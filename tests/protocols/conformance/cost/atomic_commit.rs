@@ -131,9 +131,18 @@ fn two_phase_abort_costs_match_the_formulas_for_every_number_of_no_votes() {
 }
 
 #[test]
-#[cfg_attr(playground, ignore)]
+fn costs_with_read_only_participants_match_the_formulas_up_to_eight() {
+    assert_read_only_costs(8);
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn costs_with_read_only_participants_match_the_formulas() {
-    for n in 1..=64 {
+    assert_read_only_costs(64);
+}
+
+fn assert_read_only_costs(most: u8) {
+    for n in 1..=most {
         for r in 1..=n {
             for variant in ["2pc-pa", "2pc-pc"] {
                 let run = Counted { read_only: r, ..commit(variant, n, Convention::RStar) };
@@ -218,9 +227,18 @@ const fn paxos(variant: &'static str, participants: u8, faults: u8) -> Counted {
 }
 
 #[test]
-#[cfg_attr(playground, ignore)]
+fn paxos_commit_costs_match_the_formulas_of_gray_and_lamport_up_to_eight() {
+    assert_paxos_commit_costs(8);
+}
+
+#[test]
+#[ignore = "long: `cargo xtask test --all` runs it"]
 fn paxos_commit_costs_match_the_formulas_of_gray_and_lamport_for_every_n_and_f() {
-    for n in 1..=64 {
+    assert_paxos_commit_costs(64);
+}
+
+fn assert_paxos_commit_costs(most: u8) {
+    for n in 1..=most {
         for faults in 0..=4 {
             for variant in ["paxos-commit", "faster-paxos-commit"] {
                 let run = paxos(variant, n, faults);

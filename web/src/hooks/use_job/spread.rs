@@ -9,7 +9,7 @@ use coordinator_worker::{
     messages::{AnyReply, Reply, request},
     whole_ms,
 };
-use gloo_timers::callback::Timeout;
+use wasm_bindgen_futures::spawn_local;
 use yew::Callback;
 
 use super::{LongJob, Slot};
@@ -74,17 +74,16 @@ impl Spread {
     }
 
     /// Replaces the pool with one worker. This is deferred, because a worker of the pool must
-    /// outlive its own message handler.
+    /// outlive its own message handler. A timer could wait for a minute in a hidden tab.
     fn hand_over(self: &Rc<Self>) {
         let weak = Rc::downgrade(self);
-        let resume = move || {
+        spawn_local(async move {
             let Some(spread) = weak.upgrade() else { return };
             let Some(slot) = spread.slot.upgrade() else { return };
             spread.pool.stop();
             let request = spread.check.borrow().resume(spread.passed_ms(), spread.is_stopped.get());
             LongJob(slot).send(&request.into(), spread.answered.clone());
-        };
-        Timeout::new(0, resume).forget();
+        });
     }
 
     fn passed_ms(&self) -> u64 {

@@ -76,6 +76,7 @@ impl SpreadCheck {
         }
 
         let per_second = u64::from(all.states) * 1_000 / passed_ms.max(1);
+        // The rate is only shown, so it may saturate.
         Figures { per_second: u32::try_from(per_second).unwrap_or(u32::MAX), ..all }
     }
 

@@ -9,11 +9,11 @@ use alloc::vec::Vec;
 
 use coordinator_protocols::num::bounded;
 
-use super::walker::{Ending, MAX_REPEATS, Seen, State, Walker};
+use super::walker::{Ending, MAX_REPEATS, State, Walker};
 use crate::{
     explore::{
         Query, Timing,
-        schedules::{Move, Offer, ScheduleStep},
+        schedules::{Interner, Move, Offer, ScheduleStep},
     },
     fault::{Fault, FaultKind},
     simulate::Random,
@@ -161,12 +161,12 @@ impl<'a, 'model> Strikes<'a, 'model> {
 
     /// Takes random steps until everything is repaired, and the protocol stops or repeats itself.
     fn run_to_end(&mut self) {
-        let (mut seen, mut progress) = (Seen::default(), self.walker.walk.steps.len());
+        let (mut seen, mut progress) = (Interner::new(), self.walker.walk.steps.len());
         for _ in 0..MAX_STEPS * self.walker.stretch() {
             let is_stalled = self.walker.walk.steps.len() > progress + MAX_REPEATS;
             let Some(choice) = self.next(is_stalled) else { break };
             self.walker.take(choice);
-            if seen.insert(choice.1) {
+            if seen.is_new(choice.1) {
                 progress = self.walker.walk.steps.len();
             }
         }

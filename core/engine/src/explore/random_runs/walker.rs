@@ -9,13 +9,12 @@ use alloc::vec::Vec;
 use coordinator_checker::{Model, Path};
 
 use crate::{
-    explore::schedules::{Move, Offer, Packed, ScheduleStep},
+    explore::schedules::{Interner, Move, Offer, Packed, ScheduleStep},
     fault::FaultKind,
     simulate::Random,
 };
 
 pub(super) type State = [u32; 32];
-pub(super) type Seen = hashbrown::HashSet<State, rustc_hash::FxBuildHasher>;
 pub(super) type Walk = Path<State, Move>;
 
 /// The maximum number of random steps in a walk, and of the steps after them.
@@ -113,7 +112,7 @@ impl<'a> Walker<'a> {
 
     /// Continues without faults. Timers fire in turn, and only if nothing else can happen.
     pub(super) fn finish(&mut self) -> Ending {
-        let (mut seen, mut progress, mut fired) = (Seen::default(), self.walk.steps.len(), 0);
+        let (mut seen, mut progress, mut fired) = (Interner::new(), self.walk.steps.len(), 0);
         for _ in 0..MAX_CALM_STEPS * self.stretch() {
             let mut choices = self.choices(Offer::None);
             choices.retain(|it| it.0.step.fault().is_none());
@@ -125,7 +124,7 @@ impl<'a> Walker<'a> {
             let Some(choice) = choice.copied() else { break };
 
             self.take(choice);
-            if seen.insert(choice.1) {
+            if seen.is_new(choice.1) {
                 progress = self.walk.steps.len();
             } else if self.walk.steps.len() > progress + MAX_REPEATS {
                 break;

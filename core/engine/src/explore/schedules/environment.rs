@@ -135,8 +135,8 @@ impl EnvironmentTable {
         &self.facts[self.parts[number as usize].monitor as usize]
     }
 
-    /// Returns the environment after a step, once the monitor has observed a happening. That has
-    /// the id 0 if it is empty.
+    /// Returns the environment after a step, once the monitor has observed its events. `happening`
+    /// is 0 if there are none.
     pub(super) fn after(
         &mut self,
         before: u32,
@@ -155,7 +155,7 @@ impl EnvironmentTable {
             });
         }
 
-        // These codes have what a monitor can see of a step.
+        // Steps that look the same to a monitor share a code, and so a memo entry.
         let seen = match turn {
             EnvironmentStep::Lose(.., why) => 1 + why as u32,
             EnvironmentStep::Heal => 4,

@@ -60,6 +60,11 @@ impl<T: Eq + Hash> Interner<T> {
         number
     }
 
+    /// Interns a value, and returns whether it was not there before.
+    pub(in crate::explore) fn is_new(&mut self, value: T) -> bool {
+        self.len() == self.number(value) as usize
+    }
+
     /// Like [`Self::number`], but counts the bytes that a new value `owns` as memory in use.
     pub(in crate::explore) fn number_owning(&mut self, value: T, owns: fn(&T) -> usize) -> u32 {
         let known = self.len();

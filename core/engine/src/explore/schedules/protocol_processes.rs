@@ -6,11 +6,12 @@ use core::cell::RefCell;
 
 use coordinator_protocols::protocol::{
     Context, Effect, Input, Names, Outbox, OutcomeStatus, Positions, ProcessId, ProcessSet,
-    RefusalsLeft, Runnable, Setup, Status, Work, WorkOutcome,
+    RefusalsLeft, Runnable, Setup, Status,
 };
 
 use super::{
     interner::Interner,
+    local::Local,
     pause::{pauses, splits_broadcast},
     processes::{
         Activity, Beginning, Detail, Envelope, NodeView, Processes, Reaction, SharedProcesses,
@@ -29,86 +30,8 @@ use crate::{
     heap,
     program::{self, AttemptHorizons, Reached, SetupExt, wire::EXTERNAL},
     scenario::{Invalid, Scenario},
-    world::{Action, Node, World},
+    world::{Action, World},
 };
-
-/// A process, and the scheduling state that a search keeps with it.
-#[derive(Clone, PartialEq, Eq, Hash)]
-struct Local<P: Runnable> {
-    node: Node<P>,
-    is_paused: bool,
-    overdue: Vec<u8>,
-    survivors: Vec<u8>,
-    /// The kinds of the timers that are partway through their length, and the timeouts that have passed.
-    ages: Vec<(u8, u8)>,
-    refusals: RefusalsLeft,
-    uncounted_work: UncountedWork,
-    capped_log: Option<CappedLog>,
-}
-
-impl<P: Runnable> Local<P> {
-    fn timers(&self) -> Vec<u8> {
-        self.node.running.iter().flat_map(|it| &it.timers).map(|timer| timer.kind).collect()
-    }
-
-    /// Marks the armed timers after the system has been idle.
-    fn wait(&mut self, setup: &Setup) {
-        let timers = setup.user_info().map_or(&[][..], |it| &it.timers);
-        let is_long =
-            |kind: &u8| timers.iter().any(|it| it.timeouts < timers[usize::from(*kind)].timeouts);
-        self.survivors = self.overdue.iter().copied().filter(is_long).collect();
-        self.overdue = self.timers();
-        self.ages.clear();
-    }
-
-    /// Lets one timeout pass.
-    fn tick(&mut self, setup: &Setup) {
-        let timers = setup.user_info().map_or(&[][..], |it| &it.timers);
-        let (ages, overdue) = (core::mem::take(&mut self.ages), core::mem::take(&mut self.overdue));
-        for kind in self.timers() {
-            let age = 1 + ages.iter().find(|it| it.0 == kind).map_or(0, |it| it.1);
-            if overdue.contains(&kind) || age >= timers[usize::from(kind)].timeouts {
-                self.overdue.push(kind);
-            } else {
-                self.ages.push((kind, age));
-            }
-        }
-    }
-
-    fn forget_display(&mut self, cx: Context<'_, P>) {
-        let Some(running) = &mut self.node.running else { return };
-        P::forget_display(&mut running.state);
-        if !running.has_unwritten() {
-            self.node.status = P::status(cx, &running.state);
-        }
-    }
-
-    /// Prepares for the end of some work, and returns its result.
-    fn finish(&mut self, work: Work, prescribed: WorkOutcome) -> WorkOutcome {
-        if let Some(running) = &mut self.node.running
-            && self.uncounted_work.beyond(&running.work).any(|it| it == work)
-        {
-            running.work.push(work);
-        }
-        let outcome = self.refusals.outcome(work, prescribed);
-        self.refusals.observe(work, outcome);
-        outcome
-    }
-
-    /// Updates the scheduling state after the process has reacted.
-    fn follow(&mut self, stimulus: Stimulus, events: &[Event]) {
-        let armed = self.timers();
-        let is_restarted = |kind| {
-            events.iter().any(|it| matches!(it, Event::Armed { timer, .. } if timer.kind == kind))
-        };
-        self.overdue.retain(|kind| armed.contains(kind) && !is_restarted(*kind));
-        self.ages.retain(|(kind, _)| armed.contains(kind) && !is_restarted(*kind));
-        self.survivors.retain(|kind| self.overdue.contains(kind));
-        if !matches!(stimulus, Stimulus::Rival | Stimulus::Flush) {
-            self.is_paused = pauses(events, &self.node);
-        }
-    }
-}
 
 /// The processes of a run of one protocol.
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
@@ -228,7 +151,7 @@ impl<P: Runnable> ProcessesOf<P> {
     }
 
     /// Returns whether a stimulus is a message that a Lab program ignores, as most are in a table.
-    /// A process that has not started, or is in a state called RECOVERING, would still show its state.
+    /// The client of the read-back and a process in RECOVERING report their status even then.
     fn is_ignored_by_lab(&self, cx: Context<'_, P>, node: u32, stimulus: Stimulus) -> bool {
         cx.setup.lab().is_some()
             && cx.setup.last_reader() != Some(cx.me)
