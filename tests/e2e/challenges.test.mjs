@@ -48,7 +48,8 @@ suite('the challenges', (test) => {
       `the first challenge is marked as solved once a NO vote has aborted the run on ${device}`,
       async ({ page, open }) => {
         await open();
-        await challenge(page, 'Make the order abort').waitFor();
+        // A first visit shows the challenges only once its run has ended.
+        await page.locator('.challenges li').first().waitFor({ state: 'attached' });
         await choose(page, await revealFault(page, 'Vote NO'), /Payment/);
         await button(page, 'Pause').waitFor();
         assert.equal(await marks(page), undefined, 'the abort is not on screen yet');

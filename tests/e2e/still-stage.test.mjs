@@ -63,7 +63,8 @@ suite('the first screen', (test) => {
       `the first screen has at most ${most} controls on a ${size}`,
       async ({ page, open }) => {
         await open();
-        await page.getByRole('region', { name: 'Challenges' }).getByRole('button').first().waitFor();
+        // A first visit shows the challenges only once its run has ended.
+        await page.locator('.challenges li').first().waitFor({ state: 'attached' });
         await settled(page);
 
         const found = await page.evaluate(controls);
