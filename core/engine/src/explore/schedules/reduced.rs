@@ -124,7 +124,7 @@ impl Schedules {
     }
 }
 
-/// What the remaining budget allows to happen to the processes of a state.
+/// The processes of a state that can still stop or restart within the remaining budget.
 struct Fates {
     /// The processes that are down and cannot restart.
     gone: ProcessSet,
